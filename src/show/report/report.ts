@@ -28,10 +28,10 @@ export interface Report extends ScopedReview {
 }
 
 /** Returns the pools that a report starts with. A filtered review has none, because it starts with its workloads. */
-export function openingCapacity({ filters, capacity = [], windowSeconds = 0, price }: Report): Clusters {
-  return filters === undefined
-    ? capacityRows(capacity, windowSeconds, price && ((bytes) => monthlyText(bytes, price)))
-    : [];
+export function openingCapacity(report: Report): Clusters {
+  const { filters, capacity = [], windowSeconds = 0, price, unchecked } = report;
+  const priceText = price && ((bytes: number): string => monthlyText(bytes, price));
+  return filters === undefined ? capacityRows(capacity, windowSeconds, { priceText, unchecked }) : [];
 }
 
 /** Clusters with the same note share it. */

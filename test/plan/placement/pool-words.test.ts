@@ -56,6 +56,15 @@ test('opens with whether there is enough, and names a full pool next to a roomy 
   ]);
 });
 
+test('says that OOM kills are unknown only for the cluster that lacks them', () => {
+  const clusters = ['a', 'b'].map((cluster) => ({ ...general, cluster, pools: [general], waitingPods: [] }));
+  const unchecked = [{ fact: 'oom_kills', cluster: 'a', reason: 'no series' }] as const;
+  expect(capacityRows(clusters, 86_400, { unchecked }).map(({ summary }) => summary[0])).toEqual([
+    'Enough memory (OOM kills unknown): pods used at most 44% of 100 GiB.',
+    'Enough memory: pods used at most 44% of 100 GiB, and requested 63%.',
+  ]);
+});
+
 test.each<[Change, string]>([
   [{ busiest: undefined }, 'enough memory is unknown'],
   [{ removal: { ...none, limit: { kind: 'short_history' } } }, 'removed from general is unknown'],
@@ -227,7 +236,9 @@ test('does not advise naming pools if each has one node', () => {
 
 test('the price is that of the nodes', () => {
   const pools = [{ ...general, removal: { ...none, afterPlan: ['n1'], afterPlanBytes: 10 * gibibyte } }];
-  const [cluster] = capacityRows([{ ...general, pools }], 86_400, (bytes) => `${bytes / gibibyte} EUR`);
+  const [cluster] = capacityRows([{ ...general, pools }], 86_400, {
+    priceText: (bytes) => `${bytes / gibibyte} EUR`,
+  });
   expect(cluster?.summary[1]).toBe(
     'You can remove up to 1 of 10 nodes after the changes, but none before. That node has 10 GiB, which costs 10 EUR.',
   );

@@ -20,6 +20,7 @@ const databases: Record<string, ContainerSpec> = {
   full: { usage, restarts },
   limited: { usage, restarts, request: mi(400), limit: mi(561) },
   calm: { usage },
+  blind: { usage, restarts },
 };
 
 const broker: ContainerSpec = { usage: mi(380), request: mi(440), limit: mi(500) };
@@ -38,7 +39,7 @@ beforeAll(async () => {
     const range = { startMs: nowMs - 60 * hourMs, endMs: nowMs, usageStepMs: 2 * minuteMs };
     return [
       ...seriesOf(clusterOf({ nowMs, nodes: [node], pods }), { ...range, externalLabels: { cluster: name } }),
-    ];
+    ].filter(({ labels }) => name !== 'blind' || !/terminated|oom_events/.test(labels.__name__ ?? ''));
   });
   prometheus = await startPrometheusWith(series);
 });
@@ -59,6 +60,11 @@ test.each(['limited', 'calm'])('the %s database leaves enough memory', async (cl
   const review = await screen(cluster, 'review');
   expect(review).toContain('Enough memory');
   expect(review).not.toContain('was full');
+});
+
+test('without the series of kills, the verdict says that they are unknown', async () => {
+  expect(await screen('blind', 'review')).toContain('Enough memory (OOM kills unknown): pods used');
+  expect(await screen('calm', 'review')).not.toContain('OOM kills unknown');
 });
 
 test('a margin that kills widened is put down to them', async () => {

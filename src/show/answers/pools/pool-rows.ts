@@ -5,18 +5,18 @@ import type { Capacity, ClusterCapacity, RemovalLimit } from '../../../rank/clus
 import { clusterField, type Unwritten } from '../schema.ts';
 import { poolAdvice } from './pool-advice.ts';
 import { keepReason } from './pool-removal.ts';
-import { capacitySummary, type PriceText } from './pool-summary.ts';
+import { capacitySummary, type SummaryFacts } from './pool-summary.ts';
 import type { CapacityFields, Clusters } from './pools.ts';
 import { checkCommandOf, removalSteps } from './removal-steps.ts';
 
 export function capacityRows(
   clusters: readonly ClusterCapacity[],
   windowSeconds: number,
-  priceText?: PriceText,
+  facts: SummaryFacts = {},
 ): Clusters {
   return clusters.map((cluster) => ({
     ...clusterField(cluster.cluster),
-    summary: capacitySummary(cluster, windowSeconds, priceText),
+    summary: capacitySummary(cluster, windowSeconds, facts),
     ...removalSteps(cluster, clusters.length > 1),
     tightestPool: cluster.tightestPool,
     podsWaitingForMemory: cluster.waitingPods?.filter(({ lacks }) => lacks !== 'unknown').length,

@@ -9,10 +9,16 @@ import {
   type Removal,
   type UnscheduledPod,
 } from '../../../rank/cluster/pools/pool-figures.ts';
+import { isUnchecked, type Unchecked } from '../../../rank/inputs/facts/catalogue.ts';
 import { dayAndTime, isNearlyUsedUp, listedAsDrained, seemsRoomy, wholePercent } from './pool-wording.ts';
 
 /** Returns the price of an amount of memory, such as `508 EUR a month`. */
 export type PriceText = (bytes: number) => string;
+
+export interface SummaryFacts {
+  readonly priceText?: PriceText | undefined;
+  readonly unchecked?: readonly Unchecked[] | undefined;
+}
 
 export const maxNames = 3;
 
@@ -31,7 +37,7 @@ const joinClauses = (clauses: readonly string[]): string =>
 export function capacitySummary(
   cluster: ClusterCapacity,
   windowSeconds: number,
-  priceText?: PriceText,
+  { priceText, unchecked }: SummaryFacts,
 ): readonly string[] {
   const { fullNodes = [], waitingPods = [], pools, evictions } = cluster;
   const filledByPods = fullNodes.filter(({ isFilledBySystem }) => !isFilledBySystem);
@@ -54,8 +60,9 @@ export function capacitySummary(
       : ` The history only begins on ${dayAndTime(cluster.sinceMs, windowSeconds)}.`;
   const unexplained = waitingText(waitingPods, 'unknown');
   const waiting = unexplained ? ` ${unexplained}, and kubectl describe pod says why.` : '';
+  const lacksKills = isUnchecked(unchecked, 'oom_kills', cluster.cluster);
   return sentences(
-    verdictText(cluster, short, joinClauses(signs)) + evicted + start + waiting,
+    verdictText(cluster, short, joinClauses(signs), lacksKills) + evicted + start + waiting,
     ...removalLines(cluster, offerText(cluster, short.length > 0, priceText)),
     problems.length > 0 && problems.join(' '),
   );
@@ -93,9 +100,15 @@ function needsMoreNodes(pool: PoolCapacity, filledByPods: readonly FullNode[]): 
   return isNearlyUsedUp(pool) || lacksRoom || pool.nodeNames?.every((name) => full.has(name)) === true;
 }
 
-function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], signs: string): string {
+function verdictText(
+  cluster: ClusterCapacity,
+  short: readonly PoolCapacity[],
+  signs: string,
+  lacksKills: boolean,
+): string {
   const { pools, peakAccuracy, sinceMs, waitingPods, historyFailure, nodesWithUnknownPods } = cluster;
-  const figures = figuresText(cluster);
+  const used = usedText(cluster);
+  const figures = used && `${used}, and requested ${wholePercent(cluster.peakRequestedRatio ?? 0)}.`;
   const shortage = `Memory is short${short.length > 0 ? ` in ${namesOf(short)}` : ''}`;
   if (signs)
     return sentences(`${shortage}: ${signs}.`, figures ? `Overall, ${figures}` : historyFailure).join(' ');
@@ -108,12 +121,14 @@ function verdictText(cluster: ClusterCapacity, short: readonly PoolCapacity[], s
     return `Whether there is enough memory is unknown, because Prometheus seems to lack pods of ${count(nodesWithUnknownPods, 'node')}. As far as is known, ${figures}`;
   const isPartial = peakAccuracy === 'at_least' || sinceMs !== undefined || waitingPods === undefined;
   const scope = waitingPods?.some(({ lacks }) => lacks === 'unknown') ? ' for the pods that run' : '';
-  return `Enough memory${scope}${isPartial ? ' as far as is known' : ''}: ${figures}`;
+  const verdict = `Enough memory${scope}${isPartial ? ' as far as is known' : ''}`;
+  // A kill may be the only trace of a node that ran out between two scrapes. The caveat takes the room of the requests.
+  return lacksKills ? `${verdict} (OOM kills unknown): ${used}.` : `${verdict}: ${figures}`;
 }
 
-/** Describes the cluster's peak usage and peak requests. The table shows the same two figures for each pool. */
-function figuresText(cluster: ClusterCapacity): string | undefined {
-  const { busiest, peakAccuracy, peakRatio = 0, peakRequestedRatio = 0, sinceMs, nodes } = cluster;
+/** Describes the cluster's peak usage. The table shows it for each pool, next to the peak of its requests. */
+function usedText(cluster: ClusterCapacity): string | undefined {
+  const { busiest, peakAccuracy, peakRatio = 0, sinceMs, nodes } = cluster;
   if (busiest === undefined || peakAccuracy === undefined) return undefined;
   const bounds = {
     measured: 'at most',
@@ -122,7 +137,7 @@ function figuresText(cluster: ClusterCapacity): string | undefined {
   };
   const isSameSize = busiest.nodes === nodes && !cluster.pools.some(({ isAutoscaled }) => isAutoscaled);
   const whole = isSameSize ? size(busiest.allocatableBytes) : "the nodes' memory";
-  return `pods used ${bounds[peakAccuracy]} ${wholePercent(peakRatio)} of ${whole}, and requested ${wholePercent(peakRequestedRatio)}.`;
+  return `pods used ${bounds[peakAccuracy]} ${wholePercent(peakRatio)} of ${whole}`;
 }
 
 const awaited = { memory: 'memory', larger_node: 'a larger node', unknown: 'a node' } as const;

@@ -83,7 +83,9 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
     cluster: { ...memory, ...sums },
     changeFirst: firstChanges(review),
     window: windowEventsOf(review),
-    capacity: review.capacity ? capacityRows(review.capacity, review.windowSeconds ?? 0) : null,
+    capacity: review.capacity
+      ? capacityRows(review.capacity, review.windowSeconds ?? 0, { unchecked: review.unchecked })
+      : null,
     teamLabel: review.teamLabel ?? null,
     groups: groupTotals(review),
     costs: price === undefined ? null : { ...price, ...costsOf(review.matching ?? workloads, price, review) },

@@ -17,7 +17,7 @@ export const listPools = operation({
   isOfSnapshotAlone: true,
   answerTo({ cluster }, deps) {
     const snapshot = snapshotOf(deps);
-    const { evaluatedAtMs, windowSeconds, capacity, plan } = snapshot;
+    const { evaluatedAtMs, windowSeconds, capacity, plan, unchecked } = snapshot;
     const chosen = capacity?.filter((one) => cluster === undefined || one.cluster === cluster);
     const inCluster = snapshot.workloads.filter(
       (one) => !isRunOfFamily(one) && one.workload.cluster === (cluster ?? one.workload.cluster),
@@ -26,7 +26,7 @@ export const listPools = operation({
     return {
       evaluatedAt: new Date(evaluatedAtMs).toISOString(),
       windowSeconds,
-      capacity: chosen && capacityRows(chosen, windowSeconds),
+      capacity: chosen && capacityRows(chosen, windowSeconds, { unchecked }),
       ...(chosen && chosen.length > 1 && { summary: fleetSummary(chosen) }),
       plan: plan && { ...planTotalsOf(entries), workloads: inCluster.length },
     };

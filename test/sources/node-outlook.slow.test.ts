@@ -159,7 +159,7 @@ it('counts the days at the threshold among those with data', async () => {
   expect(row('brief')?.history).toMatchObject({ daysAtThreshold: 1, isUpperBound: true });
   expect(row('bare')?.history).toBeNull();
   expect((await run('node', 'spiky', '--verbose')).stdout).toContain(
-    'on 2 of 4 days (3 unknown). Lowest measured headroom: -50Mi.\nFirst at peaks: shop/on-spiky.',
+    'on 2 of 4 dates (3 unknown). Lowest measured headroom: -50Mi.\nFirst at peaks: shop/on-spiky.',
   );
 });
 

@@ -195,7 +195,7 @@ export function windowSection(report: Report): Section {
   return {
     title: `What went wrong in ${seconds === null ? 'the window' : `the last ${spanText(report.dataSeconds ?? seconds)}`}`,
     lines: sentences(
-      dataDaysText(report.matching ?? report.workloads),
+      dataDaysText(report.matching ?? report.workloads, report.dataSeconds),
       sentences(
         `Evictions: ${amount(evictions, noEvictions)}${named('of', evictions.workloads)}.`,
         notForMemory > 0 && `${notForMemory} ${notForMemory === 1 ? 'was' : 'were'} not for memory.`,
@@ -214,15 +214,16 @@ function spanText(seconds: number): string {
 }
 
 /** Undefined if each day of the window has data, or its hours are unknown. */
-function dataDaysText(workloads: readonly WorkloadReview[]): string | undefined {
+function dataDaysText(workloads: readonly WorkloadReview[], dataSeconds = Infinity): string | undefined {
   const mostDays = (hoursOf: (one: WorkloadReview) => number): number =>
     Math.ceil(workloads.reduce((most, one) => Math.max(most, hoursOf(one)), 0) / 24);
   // The window has one more hour, which is still running.
   const windowDays = mostDays(({ hours = [] }) => hours.length - 1);
-  const days = mostDays(({ hours = [] }) => {
+  const begunDays = mostDays(({ hours = [] }) => {
     const first = hours.findIndex((bytes) => !Number.isNaN(bytes));
     return first < 0 ? 0 : Math.max(1, hours.length - 1 - first);
   });
+  const days = Math.min(begunDays, Math.ceil(dataSeconds / 86_400));
   if (days === 0 || days >= windowDays) return undefined;
   return `Only ${days} of ${windowDays} days ${days === 1 ? 'has' : 'have'} data.`;
 }

@@ -4,7 +4,8 @@ import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.t
 
 test.each([
   [168, '7-day peak'],
-  [60, 'peak so far (at most 3 days of data)'],
+  [72, 'peak so far (3 days of data)'],
+  [49, 'peak so far (2 days of data)'],
   [1, 'peak so far (at most 1 hour of data)'],
   [0, 'known peak'],
 ])('with %i hours of data, advice speaks of the %s', (hours, name) => {

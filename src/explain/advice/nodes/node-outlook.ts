@@ -33,8 +33,9 @@ export function describeGrowth(row: SignalRow, isPast = false): string | undefin
 
 /** `2 of 7 days`, or `2 of 5 days (2 unknown)`. */
 export function daysText({ days, daysWithData, daysAtThreshold }: NodeDays): string {
-  const unknown = days === daysWithData ? '' : ` (${days - daysWithData} unknown)`;
-  return `${daysAtThreshold} of ${count(daysWithData, 'day')}${unknown}`;
+  if (days === daysWithData) return `${daysAtThreshold} of ${count(days, 'day')}`;
+  // Two days of data touch three dates, so "3 days" would contradict the period of the peaks.
+  return `${daysAtThreshold} of ${count(daysWithData, 'date')} (${days - daysWithData} unknown)`;
 }
 
 export function describeDays(days: NodeDays, hasThreshold: boolean): string {

@@ -12,9 +12,9 @@ export function peakName(
   const hours = workloads.reduce((most, one) => Math.max(most, one?.hourly?.spanHours ?? 0), 0);
   if (hours * 3600 >= windowSeconds * wholeRatio) return `${windowName(windowSeconds)} peak`;
   if (hours === 0) return 'known peak';
-  // An hour counts from its first sample, so this is an upper bound.
-  const span = hours > 48 ? count(Math.ceil(hours / 24), 'day') : count(hours, 'hour');
-  return `peak so far (at most ${span} of data)`;
+  // An hour counts from its first sample, so hours are an upper bound. Days are rounded as in the name of the period.
+  const span = hours > 48 ? count(Math.round(hours / 24), 'day') : `at most ${count(hours, 'hour')}`;
+  return `peak so far (${span} of data)`;
 }
 
 /** The caveat of an amount that rests on a short history. */

@@ -69,7 +69,10 @@ export function poolBlocks(report: Report, layout: Layout): readonly Block[] {
 
 /** Returns the wide table of pools, with their current and planned requests and their verdicts. */
 export function poolDetails(report: Report, layout: Layout): Block {
-  const { columns, rows } = widePoolTable(openingCapacity(report), report.windowSeconds ?? 0);
+  const { columns, rows } = widePoolTable(
+    openingCapacity(report),
+    report.dataSeconds ?? report.windowSeconds ?? 0,
+  );
   return [
     ...table(columns, rows, layout),
     ...legendOf({ columns, rows }).flatMap((text) => foldedLines(text, layout)),

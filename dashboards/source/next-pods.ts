@@ -5,6 +5,7 @@ import { podKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { links } from './links.ts';
 import { evictedNow, groups, withoutRequest } from './look.ts';
+import { theWindow } from './panels.ts';
 import { firstInLine, groupOf, inClusters, inNamespaces, labeled, otherVictimOf } from './queries.ts';
 import { ratioColumns, table } from './table.ts';
 
@@ -25,8 +26,7 @@ const ratio = maxBy(
 
 export const nextPods = table({
   title: 'First in line on each node',
-  description:
-    'For the worst signal of the node. A node has several rows if either pod may be first. Evicted after is how much more of that resource can be used, at least. Peak / request covers the window, 7 days by default. That ratio and the group are about memory, also if the signal is a disk.',
+  description: `For the worst signal of the node. A node has several rows if either pod may be first. Evicted after is how much more of that resource can be used, at least. Peak / request covers ${theWindow}. That ratio and the group are about memory, also if the signal is a disk.`,
   noValue: 'No pod of the chosen namespaces is first in line',
   width: 24,
   height: 8,

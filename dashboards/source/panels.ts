@@ -32,6 +32,9 @@ import { type MovableQuery, upToPresent } from './queries.ts';
 export const datasource = { type: 'prometheus', uid: `\${${'datasource'}}` } as const;
 
 export const week = '7d';
+/** No series has the length of the data or marks a rank as a bound, so the descriptions say it. */
+export const theWindow = 'the window (7 days by default, or less if Prometheus has less data)';
+export const rankCaveat = 'If some priorities are unknown, a rank is the earliest possible.';
 /** Points for a week. Grafana would ask for one per pixel. */
 export const hoursOfWeek = 7 * 24;
 /** A shorter step may have no scrape. */

@@ -36,7 +36,7 @@ export const podsOverRequest = stat({
 const height = 6;
 
 const distribution = barGauge({
-  title: 'Number of pods by 7-day memory peak / request',
+  title: 'Pods by memory peak / request in up to 7 days',
   description:
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Pods without a request have no ratio.',
   noValue: 'The peaks are unknown',

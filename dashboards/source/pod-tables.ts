@@ -6,6 +6,7 @@ import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
 import { links } from './links.ts';
 import { colors, groups, type Shown, states } from './look.ts';
+import { rankCaveat, theWindow } from './panels.ts';
 import { describedPods, ofPickedPods } from './pickers.ts';
 import { podsWithoutRank, podsWithoutRequest, podsWithRequest, rankNow } from './pod-sets.ts';
 import { groupOf, inClusters, inNamespaces } from './queries.ts';
@@ -45,8 +46,7 @@ function urgencyColumns(rows: string): Columns {
   };
 }
 
-const urgencyMeaning =
-  'Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. If some priorities are unknown, a rank is the earliest possible. To see further pods, use the pickers at the top.';
+const urgencyMeaning = `Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. ${rankCaveat} To see further pods, use the pickers at the top.`;
 
 const size = { width: 24, height: 9 } as const;
 const pod = { label: 'pod', links: links.pod } as const;
@@ -63,12 +63,12 @@ const listed = `(${highest} or ${unrequested})`;
 /** This value stands for the ratio of a pod without a request, and sorts it after all real ratios. */
 const noRatio = -1;
 
-export const podTableTitle = `Running pods by their own 7-day memory peak / request (${cutOff})`;
+export const podTableTitle = `Running pods by their own memory peak / request (${cutOff})`;
 
 export const podTable = table({
   ...size,
   title: podTableTitle,
-  description: `Peak / request is the pod's highest working set in the window, 7 days by default, divided by its memory request. A young pod has only its own life. Pods without a request have no ratio, and follow the others. Of those, the table has ${cutOff} in line. Pods without a rank have their own table below. ${urgencyMeaning}`,
+  description: `Peak / request is the pod's highest working set in ${theWindow}, divided by its memory request. A young pod has only its own life. Pods without a request have no ratio, and follow the others. Of those, the table has ${cutOff} in line. Pods without a rank have their own table below. ${urgencyMeaning}`,
   noValue: 'No evictable pod matches the choices at the top',
   sortBy: 'Peak / request',
   descending: true,

@@ -6,6 +6,7 @@ import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { peakOverRequest, plannedRequest, planStatus, undecidedRequest } from './fit-queries.ts';
 import { links } from './links.ts';
 import { colors, groups, noRequest, type Shown, statuses } from './look.ts';
+import { theWindow } from './panels.ts';
 import { ofPickedWorkloads, pickedTable } from './pickers.ts';
 import { inClusters, inNamespaces, labeled, ofChosenWorkloads, workloadValue } from './queries.ts';
 import { type Columns, inMebibytes, ratioColumns, table, yieldingName } from './table.ts';
@@ -102,11 +103,11 @@ const idlePeaks = `(${peak} and on (${workloadKey}) ${idle} and on (${workloadKe
 const laterJobs = `0 * ${idle} - on (${workloadKey}) group_left () (${idlePeaks} unless topk(${maxIdleJobs}, ${idlePeaks})) * 0.99999e-18`;
 const order = `${oneStanding(`${neverEvicted} or ${laterJobs} or 0 * ${standings}`)} + on (${workloadKey}) group_left () ${highest}`;
 
-export const workloadTableTitle = `Workloads by 7-day memory peak / request (the first ${maxWorkloads.toLocaleString('en-US')})`;
+export const workloadTableTitle = `Workloads by memory peak / request in up to 7 days (the first ${maxWorkloads.toLocaleString('en-US')})`;
 
 export const workloadTable = table({
   title: workloadTableTitle,
-  description: `Peak / request is the highest working set of any pod in the window, 7 days by default, divided by today's request. It includes replaced pods, unless the status says "Running pods only", and it is at least the ratio of each current pod. Those without a request follow the ratios above 100%, the highest peak first, but at most ${maxIdleJobs} jobs without a pod come before those that run. Those that are never evicted come last, unless no node evicts for memory. The group is Over request if any pod is over it now, and the rank is the earliest of its pods, or ? if their priority is unknown. Pods of unknown priority may be evicted earlier. Click a name for the step to take. ${source}`,
+  description: `Peak / request is the highest working set of any pod in ${theWindow}, divided by today's request. It includes replaced pods, unless the status says "Running pods only", and it is at least the ratio of each current pod. Those without a request follow the ratios above 100%, the highest peak first, but at most ${maxIdleJobs} jobs without a pod come before those that run. Those that are never evicted come last, unless no node evicts for memory. The group is Over request if any pod is over it now, and the rank is the earliest of its pods, or ? if their priority is unknown. Pods of unknown priority may be evicted earlier. Click a name for the step to take. ${source}`,
   noValue: 'No workload matches the choices at the top',
   width: 24,
   height: 12,

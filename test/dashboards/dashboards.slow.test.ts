@@ -90,7 +90,7 @@ describe('the committed dashboards', () => {
       file: 'workloads.json',
       titles: [
         podTableTitle,
-        'Number of pods by 7-day memory peak / request',
+        'Pods by memory peak / request in up to 7 days',
         'Pods by QoS class and group, now',
         'Pods over their request',
         'Workloads that can free the most',

@@ -220,7 +220,7 @@ describe('2,500 pods, half of them without a request', () => {
     expect(
       await valuesAt(store, {
         file: 'workloads.json',
-        title: 'Number of pods by 7-day memory peak / request',
+        title: 'Pods by memory peak / request in up to 7 days',
       }),
     ).toMatchObject({
       '0–25%': '100',

@@ -8,7 +8,7 @@ import { countedEvictions } from '../ending-queries.ts';
 import { layOut, marks, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, evictedNow, groups, states } from '../look.ts';
-import { barGauge, timeSeries } from '../panels.ts';
+import { barGauge, rankCaveat, timeSeries } from '../panels.ts';
 import {
   evictableOf,
   headroomOf,
@@ -80,8 +80,7 @@ const verdict = [
   }).text(textSizes(22, 36)),
   nameStat({
     title: 'Cause',
-    description:
-      'Of the first danger of this node. A pod is named with its rank, because others may be evicted before it.',
+    description: `Of the first danger of this node. A pod is named with its rank, because others may be evicted before it. ${rankCaveat}`,
     noValue: 'None known',
     width: 6,
     expr: `${rankedCause} or on (${nodeKey}) ${firstDanger}`,
@@ -110,7 +109,7 @@ const diskRank = `(${select(metrics.nodeDiskEvictionRank.name, onNode)} or ${sel
 const queue = table({
   ...half,
   title: 'Next in line',
-  description: `How much more can be used on the node, at least, before each pod is evicted. With --metrics.compact, only the first pods have an amount. ${needsExporter}`,
+  description: `How much more can be used on the node, at least, before each pod is evicted. ${rankCaveat} With --metrics.compact, only the first pods have an amount. ${needsExporter}`,
   noValue: 'The order is unknown. Run kubectl evictrank NODE',
   sortBy: '#',
   columns: {

@@ -19,7 +19,16 @@ import { hiddenList } from '../hidden-lists.ts';
 import { choice, layOut, markedPanelId, marks, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, groups, killColor, noRequest, ratioNames, statuses } from '../look.ts';
-import { fixedColor, hoursOfWeek, legendLine, minStep, timeSeries, week } from '../panels.ts';
+import {
+  fixedColor,
+  hoursOfWeek,
+  legendLine,
+  minStep,
+  rankCaveat,
+  theWindow,
+  timeSeries,
+  week,
+} from '../panels.ts';
 import { fewNames, namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
 import {
   anyOf,
@@ -184,8 +193,7 @@ const rank = select(metrics.podEvictionRiskRank.name, 'basis="now"', itsPods);
 const facts = [
   stat({
     title: 'Peak / request',
-    description:
-      "The highest working set of a pod in the window, 7 days by default, divided by today's request.",
+    description: `The highest working set of a pod in ${theWindow}, divided by today's request.`,
     noValue: 'Unknown',
     width: 5,
     expr: inShownCluster(shownRatio(chosen)),
@@ -212,8 +220,7 @@ const facts = [
   }),
   stat({
     title: 'Worst rank',
-    description:
-      'Of the pod that is nearest the front on its node now. 1 is evicted first. If some priorities are unknown, a rank is the earliest possible.',
+    description: `Of the pod that is nearest the front on its node now. 1 is evicted first. ${rankCaveat}`,
     noValue: 'None',
     width: 5,
     expr: `min(${rankNow})`,
@@ -262,8 +269,7 @@ const half = { width: 12, height: 6 } as const;
 const ranks = timeSeries({
   ...half,
   title: 'Rank of its pods on their nodes',
-  description:
-    'The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first. If some priorities are unknown, a rank is the earliest possible.',
+  description: `The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first. ${rankCaveat}`,
   noValue: 'Not ranked: its pods are never evicted, their priority is unknown, or their nodes lack data',
   // A line for each pod is unreadable with more than a few.
   lines: { first: `min(${inStep('min', rank)})`, last: `max(${inStep('max', rank)})` },
@@ -303,7 +309,7 @@ const podsByGroup = timeSeries({
 
 const pods = table({
   title: 'Pods',
-  description: "Its current pods. Peak / request covers each pod's own life within the window.",
+  description: `Its current pods. Peak / request covers each pod's own life within the window. ${rankCaveat}`,
   noValue: 'It has no pods now',
   width: 24,
   height: 6,

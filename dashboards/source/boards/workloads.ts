@@ -19,7 +19,7 @@ import { hiddenList } from '../hidden-lists.ts';
 import { idOf, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, counted, noRequest, statuses, zeroIsNone } from '../look.ts';
-import { hoursOfWeek, timeSeries, week } from '../panels.ts';
+import { hoursOfWeek, rankCaveat, theWindow, timeSeries, week } from '../panels.ts';
 import { ofPickedAlerts, ofPickedWorkloads, ofTeams, pickedTable } from '../pickers.ts';
 import {
   cgroupPeaks,
@@ -103,8 +103,7 @@ const statusCounts = statRow({
 
 const fit = pickedTable({
   title: 'Workloads by excess over their request',
-  description:
-    "Amounts are the pod's total, including sidecars. The peak is the highest of the window, 7 days by default, and includes replaced pods. The ratio turns orange above today's request. The workload whose peak is furthest above its request comes first. Planned request and Status are those of `evictrank review`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.",
+  description: `Amounts are the pod's total, including sidecars. The peak is the highest of ${theWindow}, and includes replaced pods. The ratio turns orange above today's request. The workload whose peak is furthest above its request comes first. Planned request and Status are those of \`evictrank review\`; a dash means no change. A limit can hold that request below what the workload needs. Worst rank is that of the pod that is nearest the front on its node. ${rankCaveat} The group is Over request if any pod is over it now, whatever the peak was. Static pods are left out.`,
   noValue: 'No workload matches the choices at the top',
   width: 24,
   height: 9,

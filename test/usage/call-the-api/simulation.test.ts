@@ -135,6 +135,16 @@ describe('POST /api/v1/simulations', () => {
       400,
       expect.stringMatching(/^pods.0.requestBytes: A pod with this request cannot run on seed/),
     ],
+    [
+      { node: 'seed', pods: [{ namespace: 'default', pod: 'x', usageBytes: '999Ti' }] },
+      400,
+      expect.stringMatching(/^pods.0.usageBytes: A pod's usage cannot exceed/),
+    ],
+    [
+      { node: 'seed', threshold: '1Gi' },
+      400,
+      expect.stringMatching(/^threshold: The threshold cannot exceed/),
+    ],
     [{ node: 'seed', threshold: '0' }, 400, expect.stringContaining('must be positive')],
     [{ node: 'seed', minimumReclaim: '1e900' }, 400, expect.any(String)],
     [{ node: 'seed', pods: [{ namespace: 'a', pod: 'b' }] }, 404, 'pod a/b is not on node seed'],

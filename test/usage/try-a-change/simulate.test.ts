@@ -28,6 +28,8 @@ test.each([
   [['1024m'], 'Did you mean 1024Mi?'],
   [['--extra-pod-usage', '-100Gi'], 'The pods of ip-10-0-1-8 can use at most'],
   [['--pod', 'prod/api-7d9f,request=500Gi'], 'cannot run on ip-10-0-1-8'],
+  [['--pod', 'prod/api-7d9f,usage=999Ti'], "A pod's usage cannot exceed"],
+  [['--threshold', '500Gi'], 'The threshold cannot exceed'],
 ])('%j gets a message instead of a result', async (words, message) => {
   const { stdout, stderr } = await session.run('simulate', ...words, ...files);
   expect([stdout, stderr]).toEqual(['', expect.stringContaining(message)]);

@@ -15,6 +15,7 @@ const store = await remembering(
   await startPrometheusWith([
     ...fleetOf('busy', { 'prod-eu': 850, 'prod-us': 200 }),
     ...fleetOf('regions', { 'prod-eu': 500, 'prod-us': 200 }),
+    ...fleetOf('three', { 'prod-ap': 850, 'prod-eu': 500, 'prod-us': 200 }),
     ...fleetOf('apart', { 'prod-us': 200 }),
     ...fleetOf('apart', { 'prod-eu': 850 }).map((one) =>
       /_resource_/.test(one.labels.__name__ ?? '')
@@ -58,6 +59,12 @@ describe('commands', () => {
     const { text } = await run('regions', 'shop/api');
     const [, highest] = /prod-eu .*? Lower to (\d+Mi)/.exec(text) ?? [];
     expect(text).toContain(`must cover the highest need, ${highest}.`);
+  });
+
+  it('they have no such amount if the selector leaves out a busier cluster', async () => {
+    const flags = flagsFor('fleet="three",cluster=~"prod-eu|prod-us"');
+    const { stdout } = await session.run('shop/api', `--prometheus.url=${store.url}`, ...flags);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('must cover the highest need.');
   });
 
   it('only the cut of the quieter cluster names the other', async () => {

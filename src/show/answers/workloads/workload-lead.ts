@@ -112,13 +112,22 @@ export function shortStepText(row: LeadFigures): string {
   return `${name}${status === 'ready' ? ' to' : ':'} ${formatMebibytes(advisedRequestBytes)}`;
 }
 
-/** A cluster without a planned change needs what it has. */
+/**
+ * A cluster without a planned change needs what it has. No amount is named if a cluster has used more, as one without a
+ * recommendation may, or if a busier cluster has no row.
+ */
 function highestNeedText(rows: readonly LeadFigures[]): string {
   const needs = rows.map(({ advisedRequestBytes, requestBytes, isPlanPending, status }) =>
     isPlanPending || (status && !advisedRequestBytes) ? undefined : (advisedRequestBytes ?? requestBytes),
   );
   const known = needs.filter((bytes) => typeof bytes === 'number');
-  return known.length > 0 && known.length === rows.length ? `, ${formatMebibytes(Math.max(...known))}` : '';
+  const bytes = Math.max(...known);
+  const isCovered = ({ peakBytes, busierCluster }: LeadFigures): boolean =>
+    (peakBytes ?? Infinity) <= bytes &&
+    (busierCluster === undefined || rows.some(({ cluster }) => cluster === busierCluster));
+  return bytes > 0 && known.length === rows.length && rows.every(isCovered)
+    ? `, ${formatMebibytes(bytes)}`
+    : '';
 }
 
 /** Returns the verdict about a workload that several clusters have, and its consequence. */

@@ -10,7 +10,7 @@ import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { periodName } from '../../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
-import { planFields } from '../../answers/workloads/plan.ts';
+import { busierFields, planFields } from '../../answers/workloads/plan.ts';
 import { clustersLead, shortStepText } from '../../answers/workloads/workload-lead.ts';
 import { workloadFigures } from '../../answers/workloads/workloads.ts';
 import { field, screenText, stepLines } from '../terminal/screen.ts';
@@ -30,6 +30,7 @@ export function clustersText({ name, summaries, snapshot }: ClustersFacts, layou
     return {
       ...workloadFigures(summary, snapshot),
       ...planFields(entry),
+      ...busierFields(entry),
       ratio: workloadRatio(summary).ratio,
       summary,
     };

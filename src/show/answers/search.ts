@@ -1,5 +1,7 @@
 /** Finds nodes, workloads and pods by a part of their name. */
 import { z } from 'zod';
+import { isNamedAfter } from '../../rank/cluster/names/generated-name.ts';
+import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { afterCluster, searchMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { isRunOfFamily } from '../../rank/ranking/workload-size.ts';
@@ -60,11 +62,20 @@ export function matchListOf(snapshot: Snapshot, text: string, inCluster?: string
   const foundNodes = nodes
     .map(({ node }) => node)
     .filter(({ cluster, name }) => name.toLowerCase().includes(afterCluster(part, cluster) ?? part));
+  // A pod that waits for a node has no page, but that of its workload names it.
+  const waiting = snapshot.waitingPods
+    ?.filter((pod) => isInScope(pod) && isSearched(pod))
+    .slice(0, maxMatchesPerType);
+  const hasWaitingPod = ({ cluster, namespace, name }: Named): boolean =>
+    !!waiting?.some(
+      (pod) =>
+        pod.cluster === cluster && pod.namespace === namespace && isNamedAfter(pod.name, ownerNameOf(name)),
+    );
   // Bare and static pods are found as pods, and a family in place of its runs.
   const foundWorkloads = snapshot.workloads
     .filter((one) => (one.family ? !isRunOfFamily(one) : !['Pod', 'Node'].includes(one.workload.kind)))
     .map(({ workload }) => workload)
-    .filter((workload) => isSearched({ ...workload, workload }));
+    .filter((workload) => isSearched({ ...workload, workload }) || hasWaitingPod(workload));
   const foundPods = nodes.flatMap(({ pods }) => pods.map(({ pod }) => pod).filter(isSearched));
   const all = [
     { type: 'node', found: foundNodes.filter(isInScope) },

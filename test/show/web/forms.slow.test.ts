@@ -150,3 +150,30 @@ it('the back button returns to the same place in a view', async () => {
   await page.goBack();
   await expect.poll(scrolled).toBe(top);
 });
+
+it('the link from a workload back to the list keeps the filter and the order', async () => {
+  const page = await open('workloads?search=checkout-17&sort=-Workload');
+  await page.getByRole('table', { name: 'Workloads' }).getByRole('link').first().click();
+  await page.getByRole('heading', { level: 1, name: 'default/checkout-17' }).waitFor();
+  await page.locator('main').getByRole('link', { name: 'Workloads' }).click();
+  await page.getByRole('heading', { level: 1, name: 'Workloads' }).waitFor();
+  expect(new URL(page.url()).hash).toBe('#/workloads?search=checkout-17&sort=-Workload');
+});
+
+it.each([
+  ['status', 'It had 1 eviction'],
+  ['probable', 'It probably had 1 eviction'],
+])("with the evidence %s, a workload's page says: %s", async (evidence, wantText) => {
+  const page = await open('nodes');
+  const eviction = {
+    namespace: 'default',
+    pod: 'checkout-1-x7k2p',
+    workload: { kind: 'Deployment', name: 'checkout-1' },
+    after: '2023-11-14T20:00:00Z',
+    before: '2023-11-14T20:01:00Z',
+    evidence,
+  };
+  await page.route('**/api/v1/evictions?*', (route) => route.fulfill({ json: { evictions: [eviction] } }));
+  await page.goto(`${server.url}/#/workloads/default/checkout-1`);
+  expect(await page.getByText(/had 1 eviction/).textContent()).toContain(wantText);
+});

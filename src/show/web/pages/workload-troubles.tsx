@@ -15,13 +15,14 @@ export function WorkloadTroubles({ row }: { readonly row: WorkloadRow }): Compon
   const { data, error } = useEvictions({ cluster, namespace });
   const evictions = data?.evictions.filter((one) => isEndOfWorkload(one, row)) ?? [];
   const [last] = evictions;
+  const isInferred = evictions.some(({ evidence }) => evidence === 'probable');
   return (
     <>
       {error && <Absent error={error} what="evictions" />}
       {last && (
         <Notice tone="warning">
-          It had {count(evictions.length, 'eviction')}, {evictions.length > 1 && 'the last one '}on{' '}
-          {periodText(last)} UTC:{' '}
+          It {isInferred && 'probably '}had {count(evictions.length, 'eviction')},{' '}
+          {evictions.length > 1 && 'the last one '}on {periodText(last)} UTC:{' '}
           <a href={formatAddress(['evictions', namespace, last.pod], { cluster, before: last.before })}>
             see why
           </a>

@@ -20,7 +20,7 @@ import {
 } from '../../answers/workloads/workload-lead.ts';
 import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads/workloads.ts';
 import type { Address } from '../address.ts';
-import { apiPath, formatAddress, viewAddress } from '../address.ts';
+import { apiPath, formatAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
 import { AlertMark, conditionText } from '../parts/alert-mark.tsx';
 import { useCluster } from '../parts/cluster-choice.tsx';
@@ -46,6 +46,7 @@ import { replicaColumns } from './pod-columns.tsx';
 import { standingColumns } from './standing-columns.tsx';
 import { ClusterTable, isInSeveralClusters } from './workload-clusters.tsx';
 import { WorkloadTroubles } from './workload-troubles.tsx';
+import { workloadsAddress } from './workloads.tsx';
 
 const maxPods = 20;
 
@@ -78,7 +79,7 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
     <>
       <PageHead
         title={isFleet ? fullName({ cluster: shownCluster, name: path }) : path}
-        trail={[['Workloads', viewAddress('workloads', address.scope)]]}
+        trail={[['Workloads', workloadsAddress(address.scope)]]}
       />
       {content()}
     </>

@@ -6,7 +6,14 @@ import { totalsOf } from '../../../plan/review/totals.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
 import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads/workloads.ts';
-import { type Address, apiPath, replaceParameters } from '../address.ts';
+import {
+  type Address,
+  apiPath,
+  replaceParameters,
+  type Scope,
+  viewAddress,
+  withParameters,
+} from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
@@ -21,10 +28,20 @@ import { plannedTotalsOf } from '../parts/workload-totals.ts';
 import { isLoading, useResource, useService } from '../service.tsx';
 import { workloadColumns } from './workload-columns.tsx';
 
+let lastList: Address | undefined;
+
+/** Leads back to the list with its filters and order, unless that was the list of another cluster. */
+export function workloadsAddress({ cluster }: Scope): string {
+  return lastList && (lastList.scope.cluster ?? cluster) === cluster
+    ? withParameters(lastList, {})
+    : viewAddress('workloads', { cluster });
+}
+
 /** Each workload's ratio, class, group and rank, and what the plan changes. The most urgent come first. */
 export function WorkloadsPage({ address }: { readonly address: Address }) {
   const cluster = useCluster(address);
   const namespace = address.parameters.get('namespace');
+  lastList = address;
   return (
     <>
       <PageHead title="Workloads" subject={namespace ? `in ${namespace}` : undefined} />

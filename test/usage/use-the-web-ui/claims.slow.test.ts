@@ -53,8 +53,8 @@ const running = [
 ];
 
 const claims = {
-  week: /\b7-day|this week|(?:in|last) 7 days|By day.*(?:, \d+){6}/,
-  endCount: /\b(?:\d+|no)\s*(?:OOM kills?|evictions?)\b(?! (?:threshold|of))/i,
+  week: /\b7-day|\b3 days|this week|(?:in|last) 7 days|By day.*(?:, \d+){6}/,
+  endCount: /\b(?:\d+|no)\s*(?:OOM kills?|evictions?)\b(?! (?:threshold|of))|Enough memory:/i,
   exactRank: /#\d|\b[Rr]ank:? \d/,
   eviction: /\b(?:is|be|are) evicted|Evicted (?:after|once)|(?:Earliest rank|Rank at peak): \d+$/im,
 };

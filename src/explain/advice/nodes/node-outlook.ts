@@ -32,10 +32,14 @@ export function describeGrowth(row: SignalRow, isPast = false): string | undefin
 }
 
 /** `2 of 7 days`, or `2 of 5 days (2 unknown)`. */
-export function daysText({ days, daysWithData, daysAtThreshold }: NodeDays): string {
-  if (days === daysWithData) return `${daysAtThreshold} of ${count(days, 'day')}`;
-  // Two days of data touch three dates, so "3 days" would contradict the period of the peaks.
-  return `${daysAtThreshold} of ${count(daysWithData, 'date')} (${days - daysWithData} unknown)`;
+export function daysText(history: NodeDays): string {
+  const unknown = history.days - history.daysWithData;
+  return `${knownDaysText(history)}${unknown === 0 ? '' : ` (${unknown} unknown)`}`;
+}
+
+/** Two days of data touch three dates, so "3 days" would contradict the period of the peaks. */
+export function knownDaysText({ days, daysWithData, daysAtThreshold }: NodeDays): string {
+  return `${daysAtThreshold} of ${count(daysWithData, days === daysWithData ? 'day' : 'date')}`;
 }
 
 export function describeDays(days: NodeDays, hasThreshold: boolean): string {

@@ -1,7 +1,6 @@
 import { compareText } from '../../../base/foundation/text.ts';
-import { count } from '../../../base/foundation/words.ts';
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
-import { describeDays } from '../../../explain/advice/nodes/node-outlook.ts';
+import { describeDays, knownDaysText } from '../../../explain/advice/nodes/node-outlook.ts';
 import { resourceTitles } from '../../../explain/advice/words/signal-wording.ts';
 import { exceptionNames } from '../../../rank/ranking/memory-eviction.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes/nodes.ts';
@@ -158,9 +157,7 @@ const memoryColumns: readonly Column<NodeRow>[] = [
       ) : history === null ? (
         <Unknown />
       ) : (
-        <span title={describeDays(history, true)}>
-          {history.daysAtThreshold} of {count(history.daysWithData, 'day')}
-        </span>
+        <span title={describeDays(history, true)}>{knownDaysText(history)}</span>
       ),
   },
   bytesColumn('System services', outsidePodsBytes, { width: '92px' }),

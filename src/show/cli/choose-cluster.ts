@@ -5,7 +5,7 @@
  */
 
 import type { Command } from 'commander';
-import { UsageError } from '../../base/foundation/errors.ts';
+import { describeError, UsageError } from '../../base/foundation/errors.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import { contextNames } from '../../base/kubernetes/kubectl-classes.ts';
 import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
@@ -19,6 +19,7 @@ import {
   type StoreClusters,
   separatingLabel,
   withNewestNames,
+  withoutPast,
 } from '../../rank/inputs/audit/store-clusters.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { LabelValues } from '../../rank/inputs/refresh/audit-answers.ts';
@@ -47,10 +48,13 @@ export async function chooseCluster(command: Command, context: CommandContext): 
   const source = urlSource(given, context.terminal.environment);
   if (source === undefined) return chooseContext(command, context);
   const askedAtMs = context.clock();
-  const { current, store, failure } = await withBackend(source, context, (backend) =>
+  const { current, store, failure, pastFailure } = await withBackend(source, context, (backend) =>
     findClusters({ ...backend, timeMs: askedAtMs }, source.config.windowMs),
   );
-  const { clusterLabel = separatingLabel(store) } = source.config;
+  if (pastFailure !== undefined)
+    context.note(`a cluster that was renamed lacks its earlier hours, because ${describeError(pastFailure)}`);
+  // Without the past, only the label keeps the hours of a cluster that has ended out of this one.
+  const { clusterLabel = pastFailure ? store.label : separatingLabel(store) } = source.config;
   const [, ...others] = current.candidates;
   const values = [...store.names, ...store.renames.keys()].filter(Boolean);
   const candidates = store.label === undefined ? [] : [{ label: store.label, values }, ...others];
@@ -76,6 +80,8 @@ interface SearchResult {
   readonly current: CurrentClusters;
   readonly store: StoreClusters;
   readonly failure?: PrometheusError;
+  /** It is set if `store` has only the clusters of the present. */
+  readonly pastFailure?: PrometheusError;
 }
 
 /** If the present can't be read, the command reports that itself, and its audit finds clusters that are mixed. @throws PrometheusError */
@@ -87,8 +93,13 @@ async function findClusters(question: Question, windowMs: number): Promise<Searc
     if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
     return { current: { candidates: [], times: [] }, store: noClusters, failure: error };
   }
-  const label = current.candidates[0]?.label;
-  return { current, store: await askStoreClusters({ ...question, windowMs, current, label }) };
+  const ofWindow = { ...question, windowMs, current, label: current.candidates[0]?.label };
+  try {
+    return { current, store: await askStoreClusters(ofWindow) };
+  } catch (error) {
+    if (!(error instanceof PrometheusError) || isCanceled(error)) throw error;
+    return { current, store: withoutPast(ofWindow), pastFailure: error };
+  }
 }
 
 /** @throws UsageError, SnapshotFileError */

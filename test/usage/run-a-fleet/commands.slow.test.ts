@@ -1,3 +1,4 @@
+import { text } from 'node:stream/consumers';
 import { afterAll, describe, expect, it } from 'vitest';
 import {
   mayReadSeveralClusters,
@@ -6,6 +7,7 @@ import {
 } from '../../../src/base/config/cluster-selector.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { fixedMoment } from '../../support/moment.ts';
+import { startWireBackend } from '../../support/wire-backend.ts';
 import { flagsWithoutLabel, fleetFlags, full, only, startFleetStore } from './store.ts';
 
 const nowMs = fixedMoment();
@@ -35,6 +37,18 @@ const runByDefault = (line: string, ...flags: string[]) =>
 describe('without --labels.cluster', () => {
   it.each(['nodes', 'evictions', 'alerts --preview -o json'])('%s tells the clusters apart', async (line) => {
     expect(await runByDefault(line)).toEqual(await run(line));
+  });
+
+  it('ranks the pods, with a note, if the earlier names of clusters cannot be read', async () => {
+    const { url } = await startWireBackend(async (request, response) => {
+      const body = new URLSearchParams(await text(request));
+      if (body.get('query')?.includes('* time())[')) return void response.writeHead(504).end();
+      const answer = await fetch(store.url + request.url, { method: 'POST', body });
+      response.writeHead(answer.status, { 'content-type': 'application/json' }).end(await answer.text());
+    });
+    const failed = await session.run('nodes', '-o', 'csv', `--prometheus.url=${url}`, ...flagsWithoutLabel);
+    expect(failed.stderr).toContain('a cluster that was renamed lacks its earlier hours');
+    expect([failed.status, failed.stdout]).toEqual([0, (await runByDefault('nodes -o csv')).stdout]);
   });
 
   it('a given label wins', async () => {

@@ -8,6 +8,7 @@ import { podNamesOf } from '../../rank/cluster/names/pod-names.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Namesake } from '../../rank/cluster/workloads/workload-figures.ts';
+import { askCurrentClusters, askStoreClusters } from '../../rank/inputs/audit/store-clusters.ts';
 import { containerRequests } from '../../rank/inputs/catalogue/core-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { acrossClusters, narrow } from '../../rank/inputs/queries/scope.ts';
@@ -46,6 +47,18 @@ export function selectionOf({ scope }: Backend, { nodes }: Snapshot, isService: 
   const cluster = selectedCluster(settings)?.name;
   const measured = clustersIn(nodes).flatMap((name) => name ?? cluster ?? []);
   return { selector: openSelector(settings, operators), cluster, measured };
+}
+
+/** The clusters that have series in the window, also outside the selector. @throws PrometheusError */
+export async function readStoredClusters(
+  selector: OpenSelector,
+  { evaluatedAtMs: timeMs, windowSeconds }: Search['snapshot'],
+  { client, scope }: Backend,
+): Promise<readonly string[]> {
+  const question = { client, scope: acrossClusters(scope, selector), timeMs };
+  const current = await askCurrentClusters(question);
+  const ofWindow = { ...question, current, label: selector.label, windowMs: 1000 * windowSeconds };
+  return (await askStoreClusters(ofWindow)).names;
 }
 
 /**

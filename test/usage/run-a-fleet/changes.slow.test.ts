@@ -117,6 +117,15 @@ describe.skipIf(missing)(`review --write${missing}`, () => {
     expect(await requests()).toMatchObject({ 'prod-eu': request });
   });
 
+  it('lowers nothing for a listed cluster without series if one cluster is selected', async () => {
+    const { root, requests } = repositoryOf(shared);
+    const flag = '--review.environment={name: prod, clusters: [prod-eu, prod-us, prod-ap]}';
+    const { stderr } = await review('fleet="regions"', '--write', root, '--cluster=prod-eu', flag);
+    expect(stderr).toContain('lists the cluster prod-ap, which has no workloads in this store');
+    expect(stderr).not.toContain('lists the cluster prod-us');
+    expect(await requests()).toMatchObject({ 'prod-eu': request });
+  });
+
   it('keeps the request of a cluster that lacks the owners of ReplicaSets', async () => {
     const { root, requests } = repositoryOf(shared);
     const { stderr } = await review('fleet="ownerless"', '--write', root);

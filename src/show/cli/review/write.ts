@@ -25,6 +25,7 @@ import { matchersOf, withPrometheus } from '../../../sources/backend.ts';
 import { findEndHistory } from '../../../sources/incidents/series-ends.ts';
 import { readOtherResources } from '../../../sources/pods/other-resources.ts';
 import type { Source } from '../../../sources/source.ts';
+import { readStoredClusters } from '../../../sources/workloads/other-clusters.ts';
 import { busierFields } from '../../answers/workloads/plan.ts';
 import { patchSections } from '../../report/patch.ts';
 import { patchFolder } from '../../report/patch-folder.ts';
@@ -135,7 +136,7 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
   const { snapshot } = reviewed;
   const { terminal } = context;
   const programs = new Programs(terminal.environment);
-  const settings = settingsOf(reviewed);
+  const settings = await settingsOf(reviewed, context);
   const request = { ...reviewed, ...settings, folder: given.write ?? '.', chartsFolder: given.charts };
   const { tree, plan, proposals, failures, heaps, advice } = await propose(request, programs);
   const { chosen } = plan;
@@ -221,17 +222,27 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
   terminal.note(`${setting.yaml.map(printable).join('\n')}\n`);
 }
 
-function settingsOf({ source, fleet }: Reviewed): Pick<ProposalRequest, 'stated' | 'unknownClusters'> {
+async function settingsOf(
+  { source, snapshot, fleet }: Reviewed,
+  context: CommandContext,
+): Promise<Pick<ProposalRequest, 'stated' | 'unknownClusters'>> {
   if (source.kind !== 'prometheus')
     return { stated: { releases: [], environments: [] }, unknownClusters: [] };
   const { reviewReleases: releases, reviewEnvironments: environments } = source.config;
-  // With some clusters selected, the others are read only if they run the same workloads.
-  const isNarrowed = openSelector({ ...source.config, prometheusSelector: matchersOf(source) })?.isNarrowed;
-  const known = clusterNames(allWorkloads(fleet), fleet);
-  const listed = new Set(isNarrowed ? [] : environments.flatMap(({ clusters }) => clusters));
+  const reviewed = clusterNames(allWorkloads(fleet), fleet);
+  const listed = new Set(environments.flatMap(({ clusters }) => clusters));
+  const unreviewed = [...listed].filter((name) => !reviewed.includes(name));
+  // With some clusters selected, the others are reviewed only if they run the same workloads.
+  const selector = openSelector({ ...source.config, prometheusSelector: matchersOf(source) });
+  const stored =
+    selector?.isNarrowed && unreviewed.length > 0
+      ? await withPrometheus(source, sourceContext(context), (backend) =>
+          readStoredClusters(selector, snapshot, backend),
+        )
+      : [];
   return {
     stated: { releases, environments },
-    unknownClusters: [...listed].filter((name) => !known.includes(name)),
+    unknownClusters: unreviewed.filter((name) => !stored.includes(name)),
   };
 }
 

@@ -47,7 +47,16 @@ export function worstShortage({ ranked, node }: FoundPod, shortages: readonly Sh
   const { extraPodUsageBytes = 0, extraNodeUsageBytes = 0, usage } = worst ?? {};
   const pods = [...new Set([ranked, ...(usage?.keys() ?? [])])].map((one) => {
     const usageBytes = usage?.get(one);
-    return { namespace: one.pod.namespace, pod: one.pod.name, ...(usageBytes && { usageBytes }) };
+    return {
+      namespace: one.pod.namespace,
+      pod: one.pod.name,
+      ...(usageBytes && { usageBytes: Math.ceil(usageBytes) }),
+    };
   });
-  return { extraPodUsageBytes, extraNodeUsageBytes, pods };
+  // A simulation takes only whole bytes.
+  return {
+    extraPodUsageBytes: Math.ceil(extraPodUsageBytes),
+    extraNodeUsageBytes: Math.ceil(extraNodeUsageBytes),
+    pods,
+  };
 }

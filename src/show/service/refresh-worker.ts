@@ -126,7 +126,10 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     if (question === null) {
       const outcome = await Promise.race([loop.ledger.save(), delay(lastSaveMs, 'late')]);
       if (outcome === 'late' && config.windowFile !== undefined)
-        logger.warn({ file: config.windowFile }, 'the window was not saved in time, so the earlier file stays');
+        logger.warn(
+          { file: config.windowFile },
+          'the window was not saved in time, so the earlier file stays',
+        );
       process.exit();
     }
     const { request, port: asking } = question;

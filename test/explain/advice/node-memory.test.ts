@@ -146,6 +146,7 @@ test('does not let one sample confirm itself as memory outside pods', () => {
     allPods: [],
     cache: [],
     podsCreatedMs: [41_000],
+    usualOutsideBytes: undefined,
   };
   const { totals } = sumUpNode([hour], timesMs, { endsWithEviction: true });
   expect(totals.map(({ outsideBytes }) => outsideBytes)).toEqual([undefined, undefined]);

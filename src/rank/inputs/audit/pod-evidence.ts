@@ -103,7 +103,10 @@ export async function collectPodEvidence(comparison: Comparison): Promise<PodEvi
       kubelets.every(({ labels }) => labels[ksm.node]) &&
       kubelets.some(({ labels }) => nodes.has(labels[ksm.node] ?? ''));
     const large = kubelets.filter(({ value }) => value > minUnexplainedBytes);
-    const [unexplained, strays] = await Promise.all([lasting(large, unexplainedAt), askStrays(comparesNodes)]);
+    const [unexplained, strays] = await Promise.all([
+      lasting(large, unexplainedAt),
+      askStrays(comparesNodes),
+    ]);
     return { comparesNodes, unexplained, strays };
   }
 

@@ -175,6 +175,37 @@ describe.skipIf(missing)(`writing${missing}`, () => {
     expect(await runsFor(30)).toBe(await runsFor(3));
   });
 
+  it('does not look for generated passwords if a shared amount explains all differences', async () => {
+    const names = ['api', 'web', 'feed'];
+    const release = (name: string) => `apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: ${name}}
+spec:
+  chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system}}}
+  values:
+    resources: ${request('256Mi')}
+`;
+    const root = repositoryWith({
+      'chart/Chart.yaml': 'apiVersion: v2\nname: service\nversion: 1.0.0\n',
+      'chart/values.yaml': 'resources: {}\n',
+      'chart/templates/app.yaml': deployment('{{ .Release.Name }}', {
+        app: '{{ toJson .Values.resources }}',
+      }),
+      ...Object.fromEntries(names.map((name) => [`base/${name}.yaml`, release(name)])),
+      'base/kustomization.yaml': `resources: [${names.map((name) => `${name}.yaml`)}]\n`,
+      'prod/kustomization.yaml': 'namespace: shop\nresources: [../base]\n',
+      'test/kustomization.yaml': 'namespace: test\nresources: [../base]\n',
+    });
+    const run = vi.spyOn(Programs.prototype, 'run').mockClear();
+    const statuses = await write(
+      root,
+      names.map((name) => running(`shop/${name}`, { app: [256, 600] })),
+    );
+    expect(statuses).toEqual(names.map(() => 'proven'));
+    // Each release has the old and the new amount in two namespaces. Two renderings with markers find its literal and its key.
+    expect(run.mock.calls.filter(([, [command]]) => command === 'template')).toHaveLength(6 * names.length);
+  });
+
   it('prints a diff that git applies', async () => {
     const root = repositoryWith({
       'kustomization.yaml': 'resources: [a.yaml]\n',

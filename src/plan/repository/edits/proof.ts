@@ -40,8 +40,10 @@ export async function tryOffers(
   );
   const isIntended = intentionOf(offers, chains);
   let others = differences(before.roots, state.roots).filter((one) => !isIntended(one));
-  if (others.some((one) => one.chain[0].source.type === 'release' && one.object !== valuesKind)) {
-    // Charts can generate passwords and certificates, which differ in every rendering.
+  // Charts can generate passwords and certificates, which differ in every rendering. An amount that was just written is none.
+  const mayBeRandom = (one: Difference): boolean =>
+    one.chain[0].source.type === 'release' && one.object !== valuesKind && causesOf(one, offers).length === 0;
+  if (others.some(mayBeRandom)) {
     const repeated = await renderAgain(renderer.fresh(), state, edits, before.tree);
     const random = new Set(
       differences(before.roots, repeated.roots)

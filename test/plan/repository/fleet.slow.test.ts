@@ -208,6 +208,45 @@ describe.skipIf(missing)(`a fleet${missing}`, () => {
     expect(await requests()).toEqual({ staging: 2990, load: 2990 });
   });
 
+  describe("if a label of Argo CD chooses an environment's values, and one cluster has a file of its own", () => {
+    const helm = `{releaseName: api, ignoreMissingValueFiles: true, valueFiles: ["../values/{{metadata.labels.env}}.yaml", "../sites/{{name}}.yaml"]}`;
+    const spec = `{destination: {name: "{{name}}", namespace: shop}, source: {path: chart, helm: ${helm}}}`;
+    const set = `{generators: [{clusters: {}}], template: {metadata: {name: "api-{{name}}"}, spec: ${spec}}}`;
+    const files = {
+      'argocd/api.yaml': argo('ApplicationSet', 'api', set),
+      'sites/prod-eu.yaml': 'level: debug\n',
+    };
+
+    it('every environment keeps the need of that cluster', async () => {
+      const { write, requests } = repositoryOf(shared, { tool: 'helm', files });
+      await write(clusters);
+      expect(await requests()).toEqual({ 'prod-eu': 1725, 'prod-us': 1725, staging: 1725 });
+    });
+
+    it('only the environment that the setting gives it does', async () => {
+      const { write, requests } = repositoryOf(shared, { tool: 'helm', files });
+      await write(clusters, { stated: statedFor(shared) });
+      expect(await requests()).toEqual({ 'prod-eu': 1725, 'prod-us': 1725, staging: 230 });
+    });
+  });
+
+  it("lowers each cluster's values file inside the chart's folder, which the others don't read", async () => {
+    const spec = `{destination: {server: "{{server}}", namespace: shop}, source: {path: chart, helm: {releaseName: api, valueFiles: ["values-{{name}}.yaml"]}}}`;
+    const set = `{generators: [{clusters: {}}], template: {metadata: {name: "api-{{name}}"}, spec: ${spec}}}`;
+    const files = {
+      'argocd/api.yaml': argo('ApplicationSet', 'api', set),
+      ...Object.fromEntries(Object.keys(own).map((name) => [`chart/values-${name}.yaml`, 'level: warn\n'])),
+    };
+    const { write, root } = repositoryOf({}, { tool: 'helm', files });
+    await write(clusters);
+    expect(filesIn(root)).toMatchObject({
+      'chart/values.yaml': expect.stringContaining('4096Mi'),
+      'chart/values-prod-eu.yaml': expect.stringContaining('1725Mi'),
+      'chart/values-prod-us.yaml': expect.stringContaining('690Mi'),
+      'chart/values-staging.yaml': expect.stringContaining('230Mi'),
+    });
+  });
+
   it('points at the values of the environment if a template of helmfile reads them', async () => {
     const files = {
       'helmfile.yaml.gotmpl': `environments:

@@ -1,7 +1,7 @@
 /** In a fleet, a change belongs in the files of its own environment, and not in a base that others inherit. */
 import { enumerate } from '../../../base/foundation/words.ts';
 import { textAt } from '../files/data.ts';
-import { isUnder } from '../files/working-tree.ts';
+import { isUnder, pathFrom } from '../files/working-tree.ts';
 import { type Chain, isDefaults } from '../rendering/source.ts';
 import { type Deployers, type Match, type RenderedWorkload, titleOf } from './place.ts';
 import { isCut } from './workload.ts';
@@ -23,14 +23,21 @@ export function inheritanceCheck(
     const isBase = homes.length > 0 && inputs.includes(file) && !homes.some((home) => isUnder(file, home));
     if (isBase && bystanders.length > 0)
       return `${enumerate(bystanders.map(({ workload }) => workload.cluster ?? ''))} may deploy ${file} too`;
+    // A chart is packed with every file in its folder, but a release reads only the values files that it lists.
+    const isValues =
+      source.type === 'release' &&
+      homes.includes(file) &&
+      file !== pathFrom(source.chart.folder ?? '.', 'values.yaml');
+    const reads = (link: Chain[number]): boolean =>
+      link.source.type === 'release' && isValues
+        ? link.source.homes.includes(file)
+        : link.source.type !== 'manifests' && link.inputs.includes(file);
     // An heir that overrides the amount doesn't change, but the next overlay would start with the cut.
     const heir = all.find(
       (other) =>
         isCut(change) &&
         !isDefaults(other[0].source) &&
-        other.some(
-          (link) => !links.has(link) && link.source.type !== 'manifests' && link.inputs.includes(file),
-        ) &&
+        other.some((link) => !links.has(link) && reads(link)) &&
         other[0].objects.some(isNamesake),
     );
     return heir && `${titleOf(heir)} inherits ${file}`;

@@ -125,12 +125,26 @@ function placed(
     ifSameFiles(preferring(chosen, [(one) => one.fits])),
   ].find(({ length }) => length > 0);
   // If the setting contradicts a declaration, its files keep what the cluster needs too.
-  const doubted = own === undefined ? options : stated.filter((one) => !own.includes(one));
+  const further = stated.length > 0 ? stated : withOpenFilesOf(own ?? [], options);
+  const doubted = own === undefined ? options : further.filter((one) => !own.includes(one));
   return {
     own: (own ?? []).map(({ match }) => match),
     isStated: own === stated,
     doubted: doubted.map(({ match }) => match),
   };
+}
+
+/** A cluster that has a values file of its own still reads that of its environment, which may be any that no cluster declares. */
+function withOpenFilesOf(own: readonly Option[], options: readonly Option[]): readonly Option[] {
+  const patterns = own
+    .flatMap(({ match }) => match.chain[0].source.openFiles ?? [])
+    .map((one) => RegExp(one));
+  const declared = new Set(options.flatMap(({ match, isDeclared }) => (isDeclared ? filesKeyOf(match) : [])));
+  return options.filter(
+    ({ match }) =>
+      match.chain[0].source.homes.some((home) => patterns.some((one) => one.test(home))) &&
+      !declared.has(filesKeyOf(match)),
+  );
 }
 
 function byFirstWords(

@@ -14,7 +14,7 @@ export function applicationSet(set: unknown, surroundings: Surroundings): Source
   const generated = listAt(set, 'spec', 'generators').flatMap((one) => generate(one, surroundings.tree));
   const sources = generated.flatMap((one) => {
     const { object, isComplete } = applicationOf(set, one);
-    const sourcesOf = (app: unknown, notes: Pick<Source, 'doubt' | 'obstacle'>): Source[] =>
+    const sourcesOf = (app: unknown, notes: Pick<Source, 'doubt' | 'obstacle' | 'openFiles'>): Source[] =>
       application(app, surroundings).map((source) =>
         ownedBy(set, one, { ...source, ...notes, doubt: notes.doubt ?? source.doubt }),
       );
@@ -23,15 +23,18 @@ export function applicationSet(set: unknown, surroundings: Surroundings): Source
     const common = filledIn(object, emptyPrefixes(object, surroundings.tree));
     const obstacle = `${title} may deploy it to several clusters`;
     return [
-      ...bindingsOf(common, surroundings.tree).flatMap((binding) =>
-        sourcesOf(filledIn(common, binding), { doubt }),
-      ),
+      ...bindingsOf(common, surroundings.tree).flatMap((binding) => {
+        const bound = filledIn(common, binding);
+        return sourcesOf(bound, { doubt, openFiles: openPaths(bound).filter(mayBeShared).map(patternOf) });
+      }),
       // Block edits of what an open-ended generator deploys: they would reach clusters that the repository doesn't list.
       ...sourcesOf(common, one.isOpen ? { doubt, obstacle } : { doubt }),
     ];
   });
   const key = (source: Source, index: number): string =>
-    source.doubt === undefined ? String(index) : JSON.stringify({ ...source, declaredBy: undefined });
+    source.doubt === undefined
+      ? String(index)
+      : JSON.stringify({ ...source, declaredBy: undefined, openFiles: undefined });
   return [...new Map(sources.map((source, index) => [key(source, index), source])).values()];
 }
 
@@ -82,6 +85,17 @@ function openPaths(object: unknown): string[] {
     .filter((path) => unknownParameter.test(path));
 }
 
+/** A path with the name of a cluster belongs to that cluster alone. */
+function mayBeShared(path: string): boolean {
+  return !/\{\{name(Normalized)?\}\}/.test(path);
+}
+
+/** Each parameter is a group of the pattern. */
+function patternOf(path: string): string {
+  const parts = path.split(unknownParameter);
+  return `^${parts.map((part, index) => (index % 2 === 1 ? '([^/]+)' : part.replaceAll(/\W/g, '\\$&'))).join('')}$`;
+}
+
 /** Sets a leading parameter to '' if the rest of the path exists. It is then the location of this repository in a larger one. */
 function emptyPrefixes(object: unknown, tree: WorkingTree): Parameters {
   return new Map(
@@ -97,13 +111,11 @@ function emptyPrefixes(object: unknown, tree: WorkingTree): Parameters {
 function bindingsOf(object: unknown, tree: WorkingTree): Parameters[] {
   const paths = [...tree.under('.'), ...tree.folders()];
   return openPaths(object).flatMap((path) => {
-    const parts = path.split(unknownParameter);
-    const names = parts.filter((_, index) => index % 2 === 1);
-    const pieces = parts.map((part, index) => (index % 2 === 1 ? '([^/]+)' : part.replaceAll(/\W/g, '\\$&')));
-    const pattern = new RegExp(`^${pieces.join('')}$`);
+    const names = path.split(unknownParameter).filter((_, index) => index % 2 === 1);
+    const pattern = new RegExp(patternOf(path));
     // A path that is only a parameter would fit every name.
     const fitting =
-      pieces.join('') === '([^/]+)'
+      path === `{{${names[0]}}}`
         ? []
         : paths.map((one) => pattern.exec(one)).filter((found) => found !== null);
     return fitting.map((found) => new Map(names.map((name, index) => [name, found[index + 1] ?? ''])));

@@ -19,6 +19,8 @@ interface Common {
   readonly doubt?: string | undefined;
   /** Why it must not be edited. It is rendered to show what other edits do to it. */
   readonly obstacle?: string | undefined;
+  /** Patterns for the values files that it may read too, because their paths have parameters that the repository lacks. */
+  readonly openFiles?: readonly string[];
   /** Files that describe it in addition to the objects. */
   readonly settingsFiles?: readonly string[];
 }

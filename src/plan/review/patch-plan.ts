@@ -50,12 +50,14 @@ export function planReviewPatch(review: WorkloadReview): ReviewPatch | undefined
       container.requestBytes !== container.recommendedRequestBytes || limitChangeOf(container) !== 0,
   );
   if (containers.length === 0 && review.containers.length > 0) return undefined;
-  return patchWith(review, containers, { requestBytes, newRequestBytes: after + keptBytes });
+  const change = patchWith(review, containers, { requestBytes, newRequestBytes: after + keptBytes });
+  // What is only kept for a sidecar makes no change worth a restart.
+  return keptBytes > 0 && isSmall(review, requestBytes, after) ? { ...change, isSmall: true } : change;
 }
 
 /**
- * No patch raises an injected sidecar. If the pod would be below its peak without that raise, the containers that are lowered keep
- * the sidecar's share until it is set.
+ * No patch raises an injected sidecar. If the pod would be too small without that raise, the containers that are lowered keep the
+ * sidecar's share until it is set. The pod must cover its peak, also that of earlier weeks, and only a cut may leave it smaller.
  */
 function withSidecarShare(
   review: WorkloadReview,
@@ -66,7 +68,10 @@ function withSidecarShare(
   const growthOf = ({ requestBytes = 0, recommendedRequestBytes = requestBytes }: ContainerSizing): number =>
     recommendedRequestBytes - requestBytes;
   const shareBytes = all.filter(isInjected).reduce((sum, part) => sum + growthOf(part), 0);
-  if (afterBytes - shareBytes >= (review.hourly?.peakBytes ?? 0)) return { parts: all, keptBytes: 0 };
+  const { hourly, lookBack, recommendation, requestBytes: todayBytes = 0 } = review;
+  const isCut = (recommendation.requestBytes ?? Infinity) < todayBytes;
+  const leastBytes = Math.max(hourly?.peakBytes ?? 0, lookBack?.peakBytes ?? 0, isCut ? 0 : todayBytes);
+  if (afterBytes - shareBytes >= leastBytes) return { parts: all, keptBytes: 0 };
   let keptBytes = 0;
   const parts = all.map((part) => {
     if (isInjected(part) || growthOf(part) >= 0 || keptBytes >= shareBytes) return part;

@@ -21,8 +21,12 @@ type Readings = ReadonlyMap<string, Reading> | null;
 /** Each service of a fleet reads the week of all others, so it does that seldom. */
 const rereadMs = 24 * hourMs;
 
+/** After a fixed leak, a cut has no look-back. */
 function mayBeLowered({ workloads }: Snapshot): readonly WorkloadSummary[] {
-  return workloads.filter((summary) => summary.lookBack !== undefined);
+  return workloads.filter(
+    ({ lookBack: earlier, requestBytes = 0, recommendedRequestBytes = Infinity }) =>
+      earlier !== undefined || recommendedRequestBytes < requestBytes,
+  );
 }
 
 export const namesakes: SnapshotExtra<Readings, Pick<CoreFacts, 'phase'>> = {

@@ -6,10 +6,21 @@ import type { LookBack, SplitPod } from '../../rank/cluster/workloads/workload-f
 import { type SlotRange, slotAt, slotMs, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
 import type { NamedPeaks } from '../../rank/ledger/named-peaks.ts';
 
+export interface PastSeries {
+  readonly usage: readonly NamedPeaks[];
+  /** The limits of containers, in the slots in which they were OOM-killed. */
+  readonly kills: readonly NamedPeaks[];
+}
+
+export interface EarlierPeak extends LookBack {
+  /** Set if the peak is not a sample, but the limit at an OOM kill. */
+  readonly isOfKill?: true;
+}
+
 export interface NamedPast {
   /** The peaks in the workload's own cluster, and those under the names of clusters that have ended. */
-  readonly own: readonly NamedPeaks[];
-  readonly ended: readonly NamedPeaks[];
+  readonly own: PastSeries;
+  readonly ended: PastSeries;
   readonly containers: SplitPod | undefined;
   /** How long ago the window first had usage of the workload. */
   readonly seenHours: number;
@@ -21,15 +32,13 @@ interface Peak {
   readonly container: string;
   readonly slot: number;
   readonly bytes: number;
+  readonly isOfKill?: true;
 }
 
-export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): LookBack {
+export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): EarlierPeak {
   const seen = { first: slotAt(nowMs - past.seenHours * hourMs), last: slotAt(nowMs) };
-  const own = past.own.flatMap((peaks) => listPeaks(peaks, true));
-  const ended = groupBy(
-    past.ended.flatMap((peaks) => listPeaks(peaks, false)),
-    ({ cluster = '' }) => cluster,
-  );
+  const own = peaksOf(past.own, true);
+  const ended = groupBy(peaksOf(past.ended, false), ({ cluster = '' }) => cluster);
   const former = [...ended].filter(([, peaks]) => !ranAlongside(peaks, own, seen));
   const all = own.concat(former.flatMap(([, peaks]) => peaks));
   const coveredMs = Math.max(past.seenHours * hourMs, nowMs - (firstSlotOf(all) - 0.5) * slotMs);
@@ -41,11 +50,14 @@ export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): 
     days,
     peakBytes: peak.bytes,
     atMs: Math.min(nowMs, (peak.slot - 0.5) * slotMs),
+    ...(peak.isOfKill && { isOfKill: true }),
     ...(peak.cluster !== undefined && { cluster: peak.cluster }),
     ...(former.length > 0 && { formerClusters: former.map(([name]) => name) }),
     ...(containerBytes.size > 0 && { containerBytes }),
   };
 }
+
+const keyOf = ({ cluster, slot }: Peak): string => JSON.stringify([cluster, slot]);
 
 const sumOf = (peaks: readonly Peak[]): number => peaks.reduce((sum, { bytes }) => sum + bytes, 0);
 
@@ -68,7 +80,6 @@ function withTodaysContainers(
     const asOther = mayBeRenamed ? containers.filter((one) => one.slot <= since && isOther(one)) : [];
     return { name, since, bytes: Math.max(added ?? 0, mostBytes(own)), bytesAsOther: mostBytes(asOther) };
   });
-  const keyOf = ({ cluster, slot }: Peak): string => JSON.stringify([cluster, slot]);
   const bySlot = groupBy(containers, keyOf);
   function needOf(pod: Peak): number {
     const ran = bySlot.get(keyOf(pod));
@@ -93,6 +104,22 @@ const firstSlotOf = (peaks: readonly Peak[]): number =>
 
 const mostBytes = (peaks: readonly Peak[]): number =>
   peaks.reduce((most, { bytes }) => Math.max(most, bytes), 0);
+
+/** A killed container counts with its limit, and its pod with that and the peaks of its other containers. */
+function peaksOf({ usage, kills }: PastSeries, isOwn: boolean): Peak[] {
+  const sampled = usage.flatMap((peaks) => listPeaks(peaks, isOwn));
+  const limits = kills.flatMap((peaks) => listPeaks(peaks, isOwn));
+  const pods = [...groupBy(limits, keyOf)].map(([key, killed]): Peak => {
+    const others = sampled.filter(
+      (one) =>
+        one.container !== '' &&
+        !killed.some(({ container }) => container === one.container) &&
+        keyOf(one) === key,
+    );
+    return { ...(killed[0] as Peak), container: '', bytes: sumOf([...killed, ...others]), isOfKill: true };
+  });
+  return sampled.concat(limits, pods);
+}
 
 function listPeaks({ first, rows }: NamedPeaks, isOwn: boolean): Peak[] {
   return rows.flatMap(({ cluster, container, bytes: slots }) =>

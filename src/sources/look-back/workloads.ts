@@ -1,8 +1,9 @@
 /** Reads what ran under the names of the workloads whose request may be lowered. A complete slot is read only once. */
 
 import { groupBy } from '../../base/foundation/maps.ts';
-import { hourAt, hourMs } from '../../base/foundation/time.ts';
-import { lookBackOf } from '../../explain/sizing/earlier-weeks.ts';
+import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
+import { lookBackOf, type PastSeries } from '../../explain/sizing/earlier-weeks.ts';
+import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { podNamesOf, unknownOwnerOf, usualEnd } from '../../rank/cluster/names/pod-names.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
@@ -10,10 +11,15 @@ import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts'
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { slotAt, slotMs } from '../../rank/inputs/queries/slots.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
-import { askNamedPeaks, type NamesInNamespace } from '../../rank/inputs/workloads/named-peaks.ts';
+import {
+  askNamedPeaks,
+  type FoundPeaks,
+  type NamesInNamespace,
+} from '../../rank/inputs/workloads/named-peaks.ts';
 import { forgetBefore, type NamedPeaks, noPeaksFrom, recordPeak } from '../../rank/ledger/named-peaks.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { findEndedClusters } from './ended-clusters.ts';
+import { askNamedKills } from './kills.ts';
 
 export interface LookBackQuestion extends Question {
   readonly usage: UsageSource;
@@ -33,7 +39,7 @@ const settledMs = hourMs;
 interface Search extends NamesInNamespace {
   /** Undefined if the peaks of all clusters in the answer count. */
   readonly cluster: string | undefined;
-  readonly isByContainer: boolean;
+  readonly of: 'pods' | 'containers' | 'kills';
   readonly lastSlot: number;
   readonly peaks: NamedPeaks;
 }
@@ -57,32 +63,33 @@ export async function readLookBacks(
     const names = podNamesOf(workload);
     if (names === undefined) return [];
     const { namespace } = workload;
-    return (splitInto ? [false, true] : [false]).map((isByContainer) => {
-      const key = joinKey(
-        place,
-        namespace,
-        names.prefix,
-        names.end === usualEnd ? '' : names.end,
-        String(isByContainer),
-      );
+    const subjects: Search['of'][] = splitInto ? ['pods', 'containers', 'kills'] : ['pods', 'kills'];
+    return subjects.map((of) => {
+      const key = joinKey(place, namespace, names.prefix, names.end === usualEnd ? '' : names.end, of);
       const peaks = known.get(key) ?? noPeaksFrom(slots.first);
       known.set(key, peaks);
-      return { ...names, namespace, cluster, isByContainer, lastSlot, peaks };
+      return { ...names, namespace, cluster, of, lastSlot, peaks };
     });
   }
 
   const lastOwnSlot =
     lookBackMs > windowMs ? Math.min(slots.last, slotAt(timeMs - windowMs + longestUseMs)) : 0;
-  const own = candidates.map((summary) => {
-    const { cluster } = summary.workload;
+  const seenHoursOf = ({ hourly, lastHour = hourAt(timeMs) }: WorkloadSummary): number =>
+    hourAt(timeMs) - lastHour + (hourly?.spanHours ?? 0);
+  const countedSlots = candidates.map((summary) => {
     // The history of one revision lacks the others, so its search includes the window.
-    const isRevision = unknownOwnerOf(summary.workload) !== undefined;
-    return searchesOf(
-      summary,
-      joinKey(cluster, String(isRevision)),
-      isRevision ? slots.last : lastOwnSlot,
-      cluster,
-    );
+    if (unknownOwnerOf(summary.workload) !== undefined) return slots.last;
+    // A new workload may have replaced one of another kind, as a Rollout does a Deployment. A job may just not have run yet.
+    const sinceMs = timeMs - seenHoursOf(summary) * hourMs;
+    const isNew = sinceMs > timeMs - windowMs + (comesInRuns(summary) ? dayMs : longestUseMs);
+    return isNew ? slotAt(sinceMs) : lastOwnSlot;
+  });
+  // The searches that reach into the window end together, so that they share their queries.
+  const latestSlot = countedSlots.reduce((a, b) => Math.max(a, b));
+  const own = candidates.map((summary, i) => {
+    const { cluster } = summary.workload;
+    const place = joinKey(cluster, String(unknownOwnerOf(summary.workload) !== undefined));
+    return searchesOf(summary, place, countedSlots[i] === lastOwnSlot ? lastOwnSlot : latestSlot, cluster);
   });
   async function searchEnded(): Promise<Search[][]> {
     const clusters = await findEndedClusters(question, slots, question.clusters);
@@ -95,13 +102,30 @@ export async function readLookBacks(
   }
   const [ended] = await Promise.all([searchEnded(), search(own.flat(), question)]);
   return new Map(
-    candidates.map(({ workload, splitInto: containers, hourly, lastHour = hourAt(timeMs) }, i) => {
-      const [ofOwn = [], ofEnded = []] = [own[i], ended[i]].map((some) => some?.map(({ peaks }) => peaks));
-      const seenHours = hourAt(timeMs) - lastHour + (hourly?.spanHours ?? 0);
-      const past = { own: ofOwn, ended: ofEnded, containers, seenHours };
-      return [workloadKeyText(workload), lookBackOf(past, timeMs, Math.max(lookBackMs, windowMs))];
+    candidates.map((summary, i) => {
+      const past = {
+        own: seriesOf(own[i], countedSlots[i]),
+        ended: seriesOf(ended[i]),
+        containers: summary.splitInto,
+        seenHours: seenHoursOf(summary),
+      };
+      return [workloadKeyText(summary.workload), lookBackOf(past, timeMs, Math.max(lookBackMs, windowMs))];
     }),
   );
+}
+
+function seriesOf(searches: readonly Search[] = [], lastSlot = Infinity): PastSeries {
+  const counted = ({ peaks }: Search): NamedPeaks => ({
+    ...peaks,
+    rows: peaks.rows.map((row) => ({
+      ...row,
+      bytes: row.bytes.slice(0, Math.max(0, lastSlot + 1 - peaks.first)),
+    })),
+  });
+  return {
+    usage: searches.filter(({ of }) => of !== 'kills').map(counted),
+    kills: searches.filter(({ of }) => of === 'kills').map(counted),
+  };
 }
 
 /** Peaks that no search has continued for a day belong to a workload that is gone, or is no longer a candidate. */
@@ -114,30 +138,28 @@ function forgetOld(known: Map<string, NamedPeaks>, firstSlot: number, windowStar
 
 async function search(all: readonly Search[], question: LookBackQuestion): Promise<void> {
   const settledSlot = Math.floor((question.timeMs - settledMs) / slotMs);
-  const due = [...new Map(all.map((one) => [one.peaks, one])).values()].filter(
+  // Workloads with the same names share their peaks, which the longest search reads.
+  const byLength = all.toSorted((a, b) => a.lastSlot - b.lastSlot);
+  const due = [...new Map(byLength.map((one) => [one.peaks, one])).values()].filter(
     ({ peaks, lastSlot }) => peaks.readUntil < lastSlot,
   );
-  const alike = groupBy(due, ({ peaks, lastSlot, isByContainer }) =>
-    [peaks.readUntil, lastSlot, isByContainer].join(),
-  );
+  const alike = groupBy(due, ({ peaks, lastSlot, of }) => [peaks.readUntil, lastSlot, of].join());
+  function record({ cluster, peaks }: Search, found: FoundPeaks): void {
+    if (found.cluster !== (cluster ?? found.cluster)) return;
+    for (const [i, slot] of found.slots.entries()) recordPeak(peaks, found, slot, found.bytes[i] ?? 0);
+  }
   await Promise.all(
     [...alike.values()].map(async (searches) => {
       const [
         {
           peaks: { readUntil },
           lastSlot,
-          isByContainer,
+          of,
         },
       ] = searches as [Search];
-      const slots = { first: readUntil + 1, last: lastSlot };
-      await askNamedPeaks(
-        searches,
-        { ...question, id: 'look_back', slots, usage: isByContainer ? 'containers' : question.usage },
-        ({ cluster, peaks }, found) => {
-          if (found.cluster !== (cluster ?? found.cluster)) return;
-          for (const [i, slot] of found.slots.entries()) recordPeak(peaks, found, slot, found.bytes[i] ?? 0);
-        },
-      );
+      const asked = { ...question, id: 'look_back', slots: { first: readUntil + 1, last: lastSlot } };
+      if (of === 'kills') await askNamedKills(searches, asked, record);
+      else await askNamedPeaks(searches, of === 'pods' ? asked : { ...asked, usage: of }, record);
       for (const { peaks } of searches)
         peaks.readUntil = Math.max(readUntil, Math.min(lastSlot, settledSlot));
     }),

@@ -67,6 +67,37 @@ const month = [
   release('other/search', surge(500, 3600, 21)),
 ];
 
+const endedBy = (reason: 'OOMKilled' | 'Error', days: number) => ({
+  request: mi(1024),
+  limit: mi(2048),
+  usage: mi(700),
+  restarts: [{ atMs: ago(days), reason }],
+});
+const raised = { request: mi(3072), limit: mi(4096), usage: mi(700) };
+const proxyOf400 = { name: 'proxy', request: mi(512), usage: mi(400) };
+const injected = (request: number, usage: number) => ({
+  name: 'istio-proxy',
+  request: mi(request),
+  usage: mi(usage),
+});
+const unsampled = [
+  release('mesh/cut', 0, {
+    containers: [{ request: mi(4096), usage: surge(500, 2000, 20) }, injected(64, 500)],
+  }),
+  release('mesh/raise', 0, {
+    containers: [{ request: mi(2048), usage: surge(1760, 2040, 20) }, injected(128, 290)],
+  }),
+  release('crm/killed', 0, { ...old, to: 11, containers: [endedBy('OOMKilled', 12)] }),
+  release('crm/killed', 0, { from: 11, containers: [raised] }),
+  release('crm/crashed', 0, { ...old, to: 11, containers: [endedBy('Error', 12)] }),
+  release('crm/crashed', 0, { from: 11, containers: [raised] }),
+  release('crm/meshed', 0, { ...old, to: 11, containers: [endedBy('OOMKilled', 12), proxyOf400] }),
+  release('crm/meshed', 0, { from: 11, containers: [raised, proxyOf400] }),
+  release('crm/long-ago', 0, { containers: [{ ...endedBy('OOMKilled', 38), ...raised }] }),
+  release('crm/moved', surge(700, 2030, 5), { ...old, to: 3 }),
+  { ...release('crm/moved', 700, { from: 3 }), workload: { kind: 'Rollout', name: 'moved' } },
+];
+
 const sixNodes = ['n1', 'n2', 'n4', 'n5', 'n6', 'n7'];
 function payroll(peakMi: number, [from, to] = [16, 15]) {
   const worker = (usage: number) => [{ request: mi(1024), limit: mi(12_000), usage: mi(usage) }];
@@ -137,6 +168,7 @@ function* seriesOfDrawn({ index, history, name, peak, peakDays, changeDays }: (t
 
 function* allSeries() {
   yield* storeOf({ labels: { store: 'month' }, pods: month });
+  yield* storeOf({ labels: { store: 'unsampled' }, pods: unsampled });
   yield* storeOf({ labels: { store: 'ten' }, pods: [release('shop/web', 500)], from: 10 });
   for (const [store, peak] of Object.entries({ busy: 7000, calm: 10 }))
     yield* storeOf({ labels: { store }, pods: payroll(peak), nodes: sixNodes, nodeGi: 16 });
@@ -153,6 +185,14 @@ function* allSeries() {
   });
   const sandbox = [release('shop/api', 3000, { node: 'n9' }), release('shop/webhook', 3000, { node: 'n9' })];
   yield* storeOf({ labels: fleet('sandbox'), pods: sandbox, nodes: ['n9'], from: 14, to: 2 });
+  const leaking = (timeMs: number) => mi(500 + (500 * (timeMs - ago(7.5))) / dayMs);
+  const fixed = [
+    release('shop/api', leaking, { ...old, from: 7.5, to: 3 }),
+    release('shop/api', 500, { from: 3 }),
+  ];
+  yield* storeOf({ labels: { store: 'leak', cluster: 'us' }, pods: fixed, from: 7.2 });
+  const busier = [release('shop/api', 3000, { node: 'n9' })];
+  yield* storeOf({ labels: { store: 'leak', cluster: 'eu' }, pods: busier, nodes: ['n9'], from: 7.2 });
   for (const one of drawn) yield* seriesOfDrawn(one);
 }
 
@@ -327,6 +367,46 @@ describe('a cluster with five weeks', () => {
       await proxy.stop();
     }
   });
+});
+
+describe("what a workload's own samples don't show", () => {
+  let review: ReviewJson;
+  beforeAll(async () => {
+    review = await reviewOf('unsampled');
+  });
+
+  test.each([
+    ['the limit of a kill between two samples', 'killed', 2272],
+    ['that limit and the usage of its sidecar', 'meshed', 2752],
+    ['no limit of another crash', 'crashed', 800],
+    ['no limit of a kill before the look-back, which its pod still reports', 'long-ago', 800],
+    ['the peak of the Deployment that it replaced in the window', 'moved', 2272],
+  ])('a cut covers %s', (_, name, want) => {
+    const row = review.workloads.find(({ workload, replicas }) => workload === name && replicas > 0);
+    expect(inMi(row?.recommendedRequestBytes)).toBe(want);
+  });
+
+  test.each([
+    ['cut', 2500 - 64],
+    ['raise', 2048],
+  ])('a %s leaves the pod enough until its injected sidecar is raised', async (name, least) => {
+    const text = await run('unsampled', `review -n mesh ${name} --patch --include-small`);
+    expect(text).toMatch(/istio-proxy: \d+Mi, to be set/);
+    const [, patched = least] = /memory: (\d+)Mi/.exec(text) ?? [];
+    expect(Number(patched), text).toBeGreaterThanOrEqual(least);
+  });
+
+  test('the answer names the kill', async () => {
+    expect(await run('unsampled', 'crm/killed')).toMatch(
+      new RegExp(`up to 2048Mi in an OOM kill on ${dateOf(12)}`),
+    );
+  });
+});
+
+test('a cut after a fixed leak, which needs no look-back, still names a busier cluster', async () => {
+  const text = await run('leak', 'review --cluster=us');
+  expect(text).toContain('4096Mi → 576Mi');
+  expect(text).toContain('not for a manifest shared with eu');
 });
 
 test('a store with ten days still gets its cuts', async () => {

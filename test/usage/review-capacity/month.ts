@@ -73,6 +73,16 @@ export function* storeOf({
     const period = { startMs, endMs: weekMs - minuteMs, ...common };
     for (const one of seriesOf(cluster, { ...period, stateStepMs: dayMs }))
       if (one.labels.__name__ === 'container_memory_working_set_bytes') yield one;
+    const restarted = cluster.pods.filter(({ containers }) =>
+      containers.some(({ restarts }) => restarts.length > 0),
+    );
+    for (const one of seriesOf({ ...cluster, pods: restarted }, period))
+      if (
+        /container_(resource_limits|status_(restarts_total|\w*terminated_reason))$/.test(
+          one.labels.__name__ ?? '',
+        )
+      )
+        yield one;
     for (const one of seriesOf({ ...cluster, pods: [] }, period))
       if (/^kube_node_(info|labels|status_(allocatable|capacity))$/.test(one.labels.__name__ ?? ''))
         yield one;

@@ -1,0 +1,65 @@
+/** Finds the OOM kills of earlier weeks. Samples miss a burst, so only the limit at a kill shows how far the usage may have gone. */
+
+import { oomKilledReason } from '../../base/kubelet/ending-cause.ts';
+import { labelMatcher, maxBy, overRange } from '../../base/prometheus/promql.ts';
+import { containerFamilies } from '../../rank/inputs/incidents/hourly-kills.ts';
+import { killReasonSeries } from '../../rank/inputs/incidents/kill-queries.ts';
+import { labelNames, type QueryScope, series } from '../../rank/inputs/queries/scope.ts';
+import { ofContainer } from '../../rank/inputs/queries/source.ts';
+import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
+import {
+  askNamedPeaks,
+  type FoundPeaks,
+  type NamesInNamespace,
+  type PeaksQuestion,
+} from '../../rank/inputs/workloads/named-peaks.ts';
+
+/**
+ * Calls `onFound` with the limit of each killed container, in the slots of its kills. Few series name a kill, so they are read
+ * first, and limits only for the names that had one.
+ * @throws PrometheusError
+ */
+export async function askNamedKills<Names extends NamesInNamespace>(
+  wanted: readonly Names[],
+  question: Omit<PeaksQuestion, 'usage'> & { readonly usage: UsageSource },
+  onFound: (names: Names, limits: FoundPeaks) => void,
+): Promise<void> {
+  const { labels } = question.scope;
+  // These series have the label names of kube-state-metrics.
+  const scope = { ...question.scope, labels: { ...labels, cadvisor: labels.ksm } };
+  const ask = (some: readonly Names[], peakQuery: UsageSource['peakQuery'], use: typeof onFound) =>
+    askNamedPeaks(
+      some,
+      { ...question, scope, usage: { ...question.usage, isPlain: true, peakQuery } },
+      (names, found) => found.container !== '' && use(names, found),
+    );
+  const suspects = new Set<Names>();
+  await ask(wanted, reasonsQuery, (names) => suspects.add(names));
+  await ask([...suspects], limitsQuery, onFound);
+}
+
+function reasonsQuery(scope: QueryScope, range: string): string {
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  return killReasonSeries(scope)
+    .map((reason) => `${maxBy(by, overRange(reason, range))} == 1`)
+    .join(' or ');
+}
+
+/** A pod keeps the reason of its last end, so a kill counts only in a range with a restart, or in which that reason is new. */
+function limitsQuery(scope: QueryScope, range: string): string {
+  const by = labelNames(scope.labels.ksm, ofContainer);
+  const during = (selector: string): string => maxBy(by, overRange(selector, range));
+  const before = (selector: string): string => maxBy(by, `max_over_time(${selector}[1h] offset ${range})`);
+  const isOom = labelMatcher('reason', '=', oomKilledReason);
+  return containerFamilies
+    .map((family) => {
+      const limit = series(scope, `${family}_resource_limits`, 'resource="memory"');
+      const restarts = series(scope, `${family}_status_restarts_total`);
+      const last = series(scope, `${family}_status_last_terminated_reason`, isOom);
+      const current = series(scope, `${family}_status_terminated_reason`, isOom);
+      const restarted = `${during(last)} == 1 unless ${during(restarts)} == ${before(restarts)}`;
+      const ended = `${during(current)} == 1 unless ${before(current)} == 1`;
+      return `${during(limit)} and (${restarted} or ${ended})`;
+    })
+    .join(' or ');
+}

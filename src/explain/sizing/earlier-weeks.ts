@@ -12,15 +12,12 @@ export interface PastSeries {
   readonly kills: readonly NamedPeaks[];
 }
 
-export interface EarlierPeak extends LookBack {
-  /** Set if the peak is not a sample, but the limit at an OOM kill. */
-  readonly isOfKill?: true;
-}
-
 export interface NamedPast {
   /** The peaks in the workload's own cluster, and those under the names of clusters that have ended. */
   readonly own: PastSeries;
   readonly ended: PastSeries;
+  /** The peaks under a name that its cluster has left to another one, until then. They may be those of either. */
+  readonly left: PastSeries;
   readonly containers: SplitPod | undefined;
   /** How long ago the window first had usage of the workload. */
   readonly seenHours: number;
@@ -35,12 +32,12 @@ interface Peak {
   readonly isOfKill?: true;
 }
 
-export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): EarlierPeak {
+export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): LookBack {
   const seen = { first: slotAt(nowMs - past.seenHours * hourMs), last: slotAt(nowMs) };
   const own = peaksOf(past.own, true);
   const ended = groupBy(peaksOf(past.ended, false), ({ cluster = '' }) => cluster);
   const former = [...ended].filter(([, peaks]) => !ranAlongside(peaks, own, seen));
-  const all = own.concat(former.flatMap(([, peaks]) => peaks));
+  const all = [...own, ...peaksOf(past.left, false), ...former.flatMap(([, peaks]) => peaks)];
   const coveredMs = Math.max(past.seenHours * hourMs, nowMs - (firstSlotOf(all) - 0.5) * slotMs);
   const days = Math.max(1, Math.round(Math.min(coveredMs, lookBackMs) / dayMs));
   const { pods, containerBytes } = withTodaysContainers(all, past.containers);

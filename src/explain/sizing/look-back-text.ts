@@ -3,14 +3,13 @@
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { formatDate } from '../../base/foundation/time.ts';
 import { count } from '../../base/foundation/words.ts';
-import type { SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
-import type { EarlierPeak } from './earlier-weeks.ts';
+import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
 import { type Recommendation, recommendRequest } from './recommendation.ts';
 
 type Looked = Pick<SizingFacts, 'lookBack' | 'hourly'>;
 
 /** Such as `3400Mi on 2026-12-18`. */
-export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster, isOfKill }: EarlierPeak): string {
+export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster, isOfKill }: LookBack): string {
   const place = cluster === undefined ? '' : cluster === '' ? ', without a cluster label' : ` in ${cluster}`;
   const amount = formatMebibytes(peakBytes);
   return `${isOfKill ? `up to ${amount} in an OOM kill` : amount} on ${formatDate(atMs)}${place}`;

@@ -94,6 +94,7 @@ export const poolLookBack: SnapshotExtra<
       ...question,
       windowMs: 1000 * windowSeconds,
       lookBackMs: 1000 * lookBackSeconds,
+      clusters: clustersIn(nodes),
       nodes: nodes.length,
       traits: runner.resultOf(poolNames)?.traits ?? new Map(),
       known,

@@ -5,19 +5,20 @@ import { openSelector } from '../../base/config/cluster-selector.ts';
 import { dayMs, hourMs } from '../../base/foundation/time.ts';
 import type { NodeTraits } from '../../rank/cluster/pools/pools.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
-import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
 import { slotAt } from '../../rank/inputs/queries/slots.ts';
 import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { LookedBack } from '../../rank/ledger/looked-back.ts';
 import { createNodeWeek } from '../../rank/ledger/node-week.ts';
 import { dayAt, type PoolDay, poolDaysOf } from '../../rank/ledger/pool-days.ts';
 import { readPoolUsage } from '../nodes/moments.ts';
-import { findEndedClusters } from './ended-clusters.ts';
+import { type EarlierNames, findEarlierNames } from './ended-clusters.ts';
 import { longestUseMs } from './workloads.ts';
 
 interface PoolDaysQuestion extends Question {
   readonly windowMs: number;
   readonly lookBackMs: number;
+  /** The clusters that have nodes now. */
+  readonly clusters: readonly (string | undefined)[];
   /** About how many nodes there are, and the traits of today's. */
   readonly nodes: number;
   readonly traits: ReadonlyMap<string, NodeTraits>;
@@ -32,7 +33,7 @@ const maxNodesSideBySide = 200;
 
 /** @throws PrometheusError */
 export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly PoolDay[]> {
-  const { timeMs, windowMs, lookBackMs, nodes, traits, known } = question;
+  const { timeMs, windowMs, lookBackMs, clusters, nodes, traits, known } = question;
   if (lookBackMs <= windowMs) return [];
   const wanted = {
     first: dayAt(timeMs - lookBackMs),
@@ -40,7 +41,14 @@ export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly
   };
   for (const day of known.keys()) if (day < wanted.first || day * dayMs > timeMs - hourMs) known.delete(day);
   const due = hoursIn(wanted).filter((day) => !known.has(day));
-  const scopes = due.length === 0 ? [] : await scopesOf(question);
+  const { labels, matchers } = question.scope;
+  const { isNarrowed } =
+    openSelector({ clusterLabel: labels.ksm.cluster, prometheusSelector: matchers }) ?? {};
+  const slots = { first: slotAt(timeMs - lookBackMs), last: slotAt(timeMs) };
+  const names =
+    isNarrowed || clusters.length > 1 ? await findEarlierNames(question, slots, clusters) : undefined;
+  // A selector for one cluster hides the names that it may have had before.
+  const scopes = isNarrowed && names ? [question.scope, names.scope] : [question.scope];
   await pLimit(nodes > maxNodesSideBySide ? 1 : 4).map(rangesOf(due, daysAtOnce), async (days) => {
     const endMs = Math.min(timeMs, days.last * dayMs);
     const period = { timeMs: endMs, windowMs: endMs - (days.first - 1) * dayMs };
@@ -54,20 +62,22 @@ export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly
         found.filter(({ atMs }) => dayAt(atMs) === day),
       );
   });
-  return hoursIn(wanted).flatMap((day) => known.get(day) ?? []);
+  const days = hoursIn(wanted).flatMap((day) => known.get(day) ?? []);
+  return names === undefined ? days : withLeftNames(days, names, clusters);
 }
 
-/** A selector for one cluster hides the names that it may have had before. */
-async function scopesOf(question: PoolDaysQuestion): Promise<readonly QueryScope[]> {
-  const { scope, timeMs, lookBackMs } = question;
-  if (
-    !openSelector({ clusterLabel: scope.labels.ksm.cluster, prometheusSelector: scope.matchers })?.isNarrowed
-  )
-    return [scope];
-  const ended = await findEndedClusters(
-    question,
-    { first: slotAt(timeMs - lookBackMs), last: slotAt(timeMs) },
-    [],
+/** Gives each cluster the days under a name that it has left. Later days under that name belong only to the cluster that kept it. */
+function withLeftNames(
+  days: readonly PoolDay[],
+  { left }: EarlierNames,
+  clusters: PoolDaysQuestion['clusters'],
+): PoolDay[] {
+  const inherited = left.flatMap(({ cluster = '', name, untilMs }) =>
+    days.flatMap((day) =>
+      day.cluster === name && dayAt(day.atMs) <= dayAt(untilMs) ? { ...day, cluster } : [],
+    ),
   );
-  return ended === undefined ? [scope] : [scope, ended.scope];
+  const isUnselected = ({ cluster }: PoolDay): boolean =>
+    left.some(({ name }) => name === cluster) && !clusters.includes(cluster);
+  return [...days.filter((day) => !isUnselected(day)), ...inherited];
 }

@@ -1,8 +1,9 @@
 /** Reads what ran under the names of the workloads whose request may be lowered. A complete slot is read only once. */
 
 import { groupBy } from '../../base/foundation/maps.ts';
+import { compareText } from '../../base/foundation/text.ts';
 import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
-import { lookBackOf, type PastSeries } from '../../explain/sizing/earlier-weeks.ts';
+import { lookBackOf, type NamedPast, type PastSeries } from '../../explain/sizing/earlier-weeks.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { podNamesOf, unknownOwnerOf, usualEnd } from '../../rank/cluster/names/pod-names.ts';
@@ -18,7 +19,7 @@ import {
 } from '../../rank/inputs/workloads/named-peaks.ts';
 import { forgetBefore, type NamedPeaks, noPeaksFrom, recordPeak } from '../../rank/ledger/named-peaks.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
-import { findEndedClusters } from './ended-clusters.ts';
+import { findEarlierNames } from './ended-clusters.ts';
 import { askNamedKills } from './kills.ts';
 
 export interface LookBackQuestion extends Question {
@@ -91,21 +92,32 @@ export async function readLookBacks(
     const place = joinKey(cluster, String(unknownOwnerOf(summary.workload) !== undefined));
     return searchesOf(summary, place, countedSlots[i] === lastOwnSlot ? lastOwnSlot : latestSlot, cluster);
   });
-  async function searchEnded(): Promise<Search[][]> {
-    const clusters = await findEndedClusters(question, slots, question.clusters);
-    if (clusters === undefined) return [];
-    const searches = candidates.map((summary) =>
-      searchesOf(summary, JSON.stringify(clusters.names), slots.last),
+  async function searchEarlierNames(): Promise<Pick<NamedPast, 'ended' | 'left'>[]> {
+    const names = await findEarlierNames(question, slots, question.clusters);
+    if (names === undefined) return [];
+    const searches = candidates.map((summary) => {
+      const left = names.left.filter(({ cluster }) => cluster === summary.workload.cluster);
+      const wanted = [...names.ended, ...left.map(({ name }) => name).sort(compareText)];
+      return { left, all: wanted.length > 0 ? searchesOf(summary, JSON.stringify(wanted), slots.last) : [] };
+    });
+    await search(
+      searches.flatMap(({ all }) => all),
+      { ...question, scope: names.scope },
     );
-    await search(searches.flat(), { ...question, scope: clusters.scope });
-    return searches;
+    return searches.map(({ left, all }) => {
+      const leftAt = new Map(left.map(({ name, untilMs }) => [name, slotAt(untilMs)]));
+      return {
+        ended: seriesOf(all, (name) => (names.ended.includes(name) ? slots.last : undefined)),
+        left: seriesOf(all, (name) => leftAt.get(name)),
+      };
+    });
   }
-  const [ended] = await Promise.all([searchEnded(), search(own.flat(), question)]);
+  const [earlier] = await Promise.all([searchEarlierNames(), search(own.flat(), question)]);
   return new Map(
     candidates.map((summary, i) => {
       const past = {
-        own: seriesOf(own[i], countedSlots[i]),
-        ended: seriesOf(ended[i]),
+        own: seriesOf(own[i] ?? [], () => countedSlots[i]),
+        ...(earlier[i] ?? { ended: noSeries, left: noSeries }),
         containers: summary.splitInto,
         seenHours: seenHoursOf(summary),
       };
@@ -114,12 +126,15 @@ export async function readLookBacks(
   );
 }
 
-function seriesOf(searches: readonly Search[] = [], lastSlot = Infinity): PastSeries {
+const noSeries: PastSeries = { usage: [], kills: [] };
+
+/** @param lastSlotOf the last slot that counts under a cluster's name, or undefined if none does. */
+function seriesOf(searches: readonly Search[], lastSlotOf: (name: string) => number | undefined): PastSeries {
   const counted = ({ peaks }: Search): NamedPeaks => ({
     ...peaks,
     rows: peaks.rows.map((row) => ({
       ...row,
-      bytes: row.bytes.slice(0, Math.max(0, lastSlot + 1 - peaks.first)),
+      bytes: row.bytes.slice(0, Math.max(0, (lastSlotOf(row.cluster) ?? 0) + 1 - peaks.first)),
     })),
   });
   return {

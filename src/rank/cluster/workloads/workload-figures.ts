@@ -140,7 +140,9 @@ export interface LookBack {
   /** The highest usage of one pod with today's containers, and about when that was. */
   readonly peakBytes?: number | undefined;
   readonly atMs?: number | undefined;
-  /** Set if that was under the name of a cluster that has ended; '' = without a name. */
+  /** Set if the peak is not a sample, but the limit at an OOM kill. */
+  readonly isOfKill?: true | undefined;
+  /** Set if that was under another name of a cluster; '' = without a name. */
   readonly cluster?: string | undefined;
   /** The names of ended clusters whose usage counts, because the workload may have moved from there. */
   readonly formerClusters?: readonly string[] | undefined;

@@ -47,6 +47,10 @@ const stories: Record<string, readonly [readonly NamedCluster[], Record<string, 
     { '': 1800, staging: 300 },
   ],
   'two collectors': [[busy(named('old'), named('new', 10)), staging], { new: 1800, staging: 300 }],
+  'a second collector that sets no label': [
+    [busy(named('prod'), named('', 10)), staging],
+    { prod: 1800, staging: 300 },
+  ],
   'the only cluster, renamed': [[busy(named('old', 99, 10), named('new', 10))], { undefined: 1800 }],
   'a replaced cluster with the same node names': [
     [busy(named('old', 99, 10)), quiet(named('new', 10))],
@@ -82,9 +86,17 @@ const inGoogle = (location: string, cluster: string, id: string): NamedCluster =
   id,
   node: id,
 });
+/** The larger of two clusters leaves their name, and has both for some minutes. */
+const splitting = (name: string): NamedCluster[] => [
+  { ...busy(named(name)), node: 'n3', podCount: 5 },
+  quiet(named(name, 99, 1), named('us', 1.25)),
+];
 const more: Record<string, readonly NamedCluster[]> = {
   google: [inGoogle('eu', 'prod', 'a'), inGoogle('us', 'prod', 'b'), inGoogle('us', 'staging', 'c')],
   replicas: [quiet(during({ cluster: 'prod', zone: 'a' }), during({ cluster: 'prod', zone: 'b' })), staging],
+  'leaving no name': splitting(''),
+  'leaving a name': splitting('prod'),
+  'leaving a name in a fleet': [...splitting('prod'), staging],
   joining: [busy(named('prod')), quiet(named('test', 0.5))],
 };
 const series = Object.entries({
@@ -152,6 +164,18 @@ describe.each(stores)('on a real $name', ({ url, dialect }) => {
   it('takes replicas within one cluster for one cluster', async () => {
     const { snapshot } = await loopAt(url, flagsOf('replicas')).at(0);
     expect(snapshot.problems.map(({ kind }) => kind)).not.toContain('clusters_mixed');
+  });
+
+  it.each([
+    ['leaving no name', ''],
+    ['leaving a name', 'prod'],
+    ['leaving a name in a fleet', 'prod'],
+  ])('keeps the week of the cluster that stays while another is %s', async (story, name) => {
+    const { at } = loopAt(url, flagsOf(story));
+    for (const minutes of [120, 65]) await at(minutes);
+    const { workloads } = (await at(0)).snapshot;
+    const db = workloads.find(({ workload }) => workload.name === 'db' && workload.cluster === name);
+    expect(inMi(db?.peakBytes)).toBe(1800);
   });
 
   const [renamed, replaced] = ['a renamed cluster', 'a replaced cluster with the same node names'];

@@ -31,7 +31,7 @@ export interface NamesQuestion extends Question {
 
 interface Continuation {
   readonly name: string;
-  /** The other names that had one of its nodes. */
+  /** The other names that had one of its nodes. It has none if it goes on with nodes of its own. */
   readonly neighbors: readonly string[];
   /** The names under which its pods continue. */
   readonly successors: readonly string[];
@@ -73,8 +73,12 @@ export async function askRenames(
     [...new Set(twins.flatMap((one) => [one.name, ...one.successors]))],
     question,
   );
+  // If one of two collectors sets no label, the cluster keeps the name that the other gives it.
   const olderFirst = (a: string, b: string): number =>
-    lastOf(a) - lastOf(b) || (firstMs.get(a) ?? 0) - (firstMs.get(b) ?? 0) || compareText(a, b);
+    lastOf(a) - lastOf(b) ||
+    Number(b === '') - Number(a === '') ||
+    (firstMs.get(a) ?? 0) - (firstMs.get(b) ?? 0) ||
+    compareText(a, b);
   const steps = found.flatMap(({ name, successors }) => {
     const [next] = successors.filter((one) => olderFirst(name, one) < 0).sort(olderFirst);
     return next === undefined || mixed.includes(name) || mixed.includes(next) ? [] : [[name, next] as const];
@@ -105,8 +109,19 @@ async function askContinuation(name: string, question: NamesQuestion): Promise<C
       : `(max_over_time(${selector}[${formatDuration(longestPauseMs)}:5m]${ago(agoMs - longestPauseMs)}) or ${selector})`;
   const isOwn = labelMatcher(label, '=', name);
   const nodes = (matcher: string): string => series(scope, 'kube_node_info', matcher);
-  const onOwnNodes = `${later(nodes(labelMatcher(label, '!=', name)))} and on (${labelList(nodeIdentity(scope))}) ${nodes(isOwn)}${ago(agoMs)}`;
-  const neighbors = (await askDownsampled('other_clusters', groupBy([label], onOwnNodes), question)).map(
+  const [otherNodes, sameNode] = [
+    nodes(labelMatcher(label, '!=', name)),
+    `on (${labelList(nodeIdentity(scope))})`,
+  ];
+  const sharing = groupBy([label], `${later(otherNodes)} and ${sameNode} ${nodes(isOwn)}${ago(agoMs)}`);
+  // If one of two clusters leaves a name, it has both for five minutes. The name then still has nodes that no other has had.
+  const apart = [
+    `${nodes(isOwn)} and ${sameNode} ${nodes(isOwn)} offset 6m`,
+    otherNodes,
+    `max_over_time(${otherNodes}[1h:5m])`,
+  ].join(` unless ${sameNode} `);
+  const ofNeighbors = agoMs === 0 ? `${sharing} unless on () (${apart})` : sharing;
+  const neighbors = (await askDownsampled('other_clusters', ofNeighbors, question)).map(
     ({ labels }) => labels[label] ?? '',
   );
   if (neighbors.length === 0) return { name, neighbors, successors: [] };

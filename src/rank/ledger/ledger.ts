@@ -160,7 +160,7 @@ export interface Ledger {
   readonly summaryHours: Set<number>;
   /** Hours of `usage` that lack the peaks of containers or a column, because that query failed. They are stored as unread. */
   readonly partialHours: Set<number>;
-  /** Hours of `usage` from an older window file, which lack the numbers and classes of pods. They are read again once. */
+  /** Hours of `usage` from an older window file, which lack a column, such as the numbers of pods. They are read again once. */
   readonly uncountedHours: Set<number>;
   /** The window's failed runs, and the last complete hour that was searched in each namespace. Never stored. */
   failures?: { readonly runs: readonly FailedRun[]; readonly searchedHours: ReadonlyMap<string, number> };

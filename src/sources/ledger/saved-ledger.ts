@@ -158,6 +158,9 @@ export function ledgerFileOf(
     const origin = { fingerprint: earlierFingerprint ?? fingerprint, tenant };
     const ledger = await readWindowFile(path, { origin, windowMs });
     if (ledger === undefined) return undefined;
+    // The hours of version 0.17 and before don't say which Jobs succeeded or failed, which a job's cut depends on.
+    if ((await readWindowHeader(path))?.store === undefined)
+      for (const hour of ledger.cursors.usage.hours) ledger.uncountedHours.add(hour);
     const unselected =
       earlierFingerprint === undefined ? [] : unselectedIn({ ...names, ledger }, clusterLabel, pods);
     if (unselected.length > 0) await leaveOut(path, ledger, unselected, nowMs);

@@ -1,10 +1,18 @@
 /** A request is lowered only if the workload was seen doing its work. An ordinary retry or restart takes no cut away. */
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import type { PodSpec } from '../../../demo/cluster/pod.ts';
 import { dayMs, gi, hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
+import { loadConfig } from '../../../src/base/config/options.ts';
 import { abstentions } from '../../../src/explain/sizing/recommendation.ts';
+import type { Ledger } from '../../../src/rank/ledger/ledger.ts';
+import { windowOrigin } from '../../../src/sources/ledger/saved-ledger.ts';
+import { readWindowFile, writeWindowFile } from '../../../src/sources/ledger/window-file.ts';
+import { service as startService, summaryOf } from '../../rank/ledger/world.ts';
 import { clusterOf } from '../../support/cluster.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
@@ -137,4 +145,25 @@ test.each([
 ])('in a store that is %s, %s gets: %s', (store, name, want) => {
   const row = reviews.get(store)?.workloads.find(({ workload }) => workload === name);
   expect(row?.noRecommendation ?? (row?.recommendedRequestBytes ?? 0) / mi(1)).toBe(want);
+});
+
+test('the service reads again how the Jobs in a window file of version 0.17 ended', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-'));
+  const file = join(folder.path, 'window');
+  const flags = {
+    'prometheus.url': prometheus.url,
+    'prometheus.selector': 'store="complete"',
+    'window.file': file,
+  };
+  await (await startService(prometheus.url, nowMs, flags)).refresher.ledger.save();
+  const config = loadConfig({ flags, environment: {} });
+  const origin = windowOrigin(config);
+  const ledger = (await readWindowFile(file, { origin, windowMs: config.windowMs })) as Ledger;
+  for (const { columns } of ledger.templates.values())
+    for (const name of ['outcomes', 'failures']) columns.delete(name);
+  await writeWindowFile(file, ledger, origin);
+
+  const snapshot = await (await startService(prometheus.url, nowMs, flags)).until(nowMs);
+  expect(summaryOf(snapshot, 'deadline')).toMatchObject({ abstention: 'few_successes' });
+  expect(summaryOf(snapshot, 'retried')).toMatchObject({ recommended: 768 });
 });

@@ -110,11 +110,12 @@ export function createNameFinder(
   };
 }
 
-/** Another label replaces the one in use only if it tells more of today's clusters apart. */
+/** Another label replaces the one in use only if no series has that any more, or if it tells more of today's clusters apart. */
 function labelAmong(
   { candidates: [best], times }: CurrentClusters,
   inUse: string | undefined,
 ): string | undefined {
   if (best === undefined || inUse === undefined) return inUse ?? best?.label;
+  if (times.every(({ labels }) => !labels[inUse])) return best.label;
   return namesIn(times, best.label).length > namesIn(times, inUse).length ? best.label : inUse;
 }

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { testFleetSeeds } from './fleet-run.ts';
 import { fleetEvents, fleetStoryOf } from './fleet-story.ts';
 
-const seeds = [1, 2, 3, 4];
+// In 1002, another label names the only cluster that still runs.
+const seeds = [1, 2, 3, 4, 1002];
 
 testFleetSeeds(seeds);
 

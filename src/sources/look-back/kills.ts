@@ -6,7 +6,6 @@ import { containerFamilies } from '../../rank/inputs/incidents/hourly-kills.ts';
 import { killReasonSeries } from '../../rank/inputs/incidents/kill-queries.ts';
 import { labelNames, type QueryScope, series } from '../../rank/inputs/queries/scope.ts';
 import { ofContainer } from '../../rank/inputs/queries/source.ts';
-import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import {
   askNamedPeaks,
   type FoundPeaks,
@@ -21,21 +20,15 @@ import {
  */
 export async function askNamedKills<Names extends NamesInNamespace>(
   wanted: readonly Names[],
-  question: Omit<PeaksQuestion, 'usage'> & { readonly usage: UsageSource },
+  question: Omit<PeaksQuestion, 'usage'>,
   onFound: (names: Names, limits: FoundPeaks) => void,
 ): Promise<void> {
   const { labels } = question.scope;
   // These series have the label names of kube-state-metrics.
   const scope = { ...question.scope, labels: { ...labels, cadvisor: labels.ksm } };
-  const ask = (some: readonly Names[], peakQuery: UsageSource['peakQuery'], use: typeof onFound) =>
-    askNamedPeaks(
-      some,
-      { ...question, scope, usage: { ...question.usage, isPlain: true, peakQuery } },
-      (names, found) => found.container !== '' && use(names, found),
-    );
   const suspects = new Set<Names>();
-  await ask(wanted, reasonsQuery, (names) => suspects.add(names));
-  await ask([...suspects], limitsQuery, onFound);
+  await askNamedPeaks(wanted, { ...question, scope, usage: reasonsQuery }, (names) => suspects.add(names));
+  await askNamedPeaks([...suspects], { ...question, scope, usage: limitsQuery }, onFound);
 }
 
 function reasonsQuery(scope: QueryScope, range: string): string {

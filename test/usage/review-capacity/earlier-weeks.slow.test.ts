@@ -170,6 +170,9 @@ function* allSeries() {
   yield* storeOf({ labels: { store: 'month' }, pods: month });
   yield* storeOf({ labels: { store: 'unsampled' }, pods: unsampled });
   yield* storeOf({ labels: { store: 'ten' }, pods: [release('shop/web', 500)], from: 10 });
+  const surging = { labels: { store: 'later source' }, pods: [release('shop/web', surge(500, 2000, 19))] };
+  for (const one of storeOf({ ...surging, from: 21, to: 10 })) if (one.labels.container) yield one;
+  yield* storeOf({ ...surging, from: 10 });
   for (const [store, peak] of Object.entries({ busy: 7000, calm: 10 }))
     yield* storeOf({ labels: { store }, pods: payroll(peak), nodes: sixNodes, nodeGi: 16 });
   // The peak and the new name come on the same day.
@@ -411,6 +414,10 @@ test('a cut after a fixed leak, which needs no look-back, still names a busier c
 
 test('a store with ten days still gets its cuts', async () => {
   expect(await run('ten', 'review')).toMatch(/shop\/web 4096Mi → 576Mi .*cover the last 10 days/);
+});
+
+test('a cut covers the weeks in which only the series of containers were collected', async () => {
+  expect(inMi(rowOf(await reviewOf('later source'), 'shop/web')?.recommendedRequestBytes)).toBe(2240);
 });
 
 test('the nodes that stay hold the highest usage of an earlier week', async () => {

@@ -20,7 +20,7 @@ import {
 } from '../queries/usage-sources.ts';
 
 /** Hours with only downsampled container data use this sum, an upper bound because containers peak at different times. */
-const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
+export const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
   isPlain: true,
   peakQuery: (scope, range) => sumBy(usageKeys(scope), containerPeakQuery(scope, range)),
 };

@@ -6,6 +6,7 @@ import { formatDuration } from '../../../base/foundation/time.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
 import { forHistory } from '../../../base/prometheus/history-client.ts';
 import { labelMatcher, maxBy, oneOf, overRange, quoteRegex } from '../../../base/prometheus/promql.ts';
+import { summedPeaks } from '../ledger/peak-inputs.ts';
 import {
   askHistoryInParts,
   askSamples,
@@ -24,10 +25,13 @@ export interface NamesInNamespace {
   readonly end: string;
 }
 
+/** A query for the highest values in a range. */
+type PeakQuery = (scope: QueryScope, range: string) => string;
+
 export interface PeaksQuestion extends Question {
   readonly id: string;
-  /** The source of whole pods, or each container by itself. */
-  readonly usage: UsageSource | 'containers';
+  /** The source of whole pods, each container by itself, or a query for something else about containers. */
+  readonly usage: Pick<UsageSource, 'peakQuery' | 'isPlain'> | 'containers' | PeakQuery;
   readonly slots: SlotRange;
 }
 
@@ -53,7 +57,7 @@ export async function askNamedPeaks<Names extends NamesInNamespace>(
   const namesOf = namesLookup(wanted);
   const ask = async (matchers: readonly string[], slots: SlotRange): Promise<void> => {
     const rows = await askHistoryInParts(pod, (part) =>
-      askSlots({ ...question, slots, scope: narrow(question.scope, [...matchers, ...part]) }),
+      askFromAnySource({ ...question, slots, scope: narrow(question.scope, [...matchers, ...part]) }),
     );
     for (const { labels, timesMs, values } of rows) {
       const found = {
@@ -88,16 +92,29 @@ export async function askNamedPods<Names extends NamesInNamespace>(
 }
 
 function peakQuery({ usage }: PeaksQuestion, scope: QueryScope, range: string): string {
+  if (typeof usage === 'function') return usage(scope, range);
   const by = usageKeys(scope);
   if (usage === 'containers')
     return maxBy([...by, scope.labels.cadvisor.container], overRange(containerSeries(scope), range));
   return `${usage.peakQuery(scope, range)} or ${maxBy(by, overRange(recordedPeaks.selector(scope), range))}`;
 }
 
+/** Today's source may have started later, or an earlier cluster may have lacked it. Every collector has the series of containers. */
+async function askFromAnySource(question: PeaksQuestion): Promise<readonly Series[]> {
+  const { slots, usage } = question;
+  const rows = await askSlots(question);
+  const last = rows.reduce(
+    (least, { timesMs: [firstMs = Infinity] }) => Math.min(least, Math.round(firstMs / slotMs) - 1),
+    slots.last,
+  );
+  if (typeof usage !== 'object' || last < slots.first) return rows;
+  return rows.concat(await askSlots({ ...question, slots: { ...slots, last }, usage: summedPeaks }));
+}
+
 /** The running slot gets a query of its own, so that samples after `timeMs` don't count. */
 async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
   const { id, client, scope, slots, timeMs, usage } = question;
-  const allowsDownsampled = usage === 'containers' || usage.isPlain;
+  const allowsDownsampled = typeof usage !== 'object' || usage.isPlain;
   const ended = Math.min(slots.last, Math.floor(timeMs / slotMs));
   const text = (rangeMs: number): string => peakQuery(question, scope, formatDuration(rangeMs));
   const [startMs, endMs] = [slots.first * slotMs, ended * slotMs];

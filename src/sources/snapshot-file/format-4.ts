@@ -367,7 +367,12 @@ export interface StoredWorkload {
   readonly otherDays?: StoredOtherDays | undefined;
   readonly fewPods?: StoredFewPods | undefined;
   readonly lookBack?:
-    | { readonly days: number; readonly peakBytes?: Amount; readonly atMs?: Amount }
+    | {
+        readonly days: number;
+        readonly peakBytes?: Amount;
+        readonly atMs?: Amount;
+        readonly isOfKill?: true | undefined;
+      }
     | undefined;
   readonly oomKills?: number | undefined;
   readonly killedAtLimitBytes?: number | undefined;

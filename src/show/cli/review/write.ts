@@ -231,18 +231,18 @@ async function settingsOf(
   const { reviewReleases: releases, reviewEnvironments: environments } = source.config;
   const reviewed = clusterNames(allWorkloads(fleet), fleet);
   const listed = new Set(environments.flatMap(({ clusters }) => clusters));
-  const unreviewed = [...listed].filter((name) => !reviewed.includes(name));
-  // With some clusters selected, the others are reviewed only if they run the same workloads.
+  const others = [...listed].filter((name) => !reviewed.includes(name));
+  // With some clusters selected, the rest are reviewed only if they run the same workloads.
   const selector = openSelector({ ...source.config, prometheusSelector: matchersOf(source) });
   const stored =
-    selector?.isNarrowed && unreviewed.length > 0
+    selector?.isNarrowed && others.length > 0
       ? await withPrometheus(source, sourceContext(context), (backend) =>
           readStoredClusters(selector, snapshot, backend),
         )
       : [];
   return {
     stated: { releases, environments },
-    unknownClusters: unreviewed.filter((name) => !stored.includes(name)),
+    unknownClusters: others.filter((name) => !stored.includes(name)),
   };
 }
 

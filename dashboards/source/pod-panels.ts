@@ -52,6 +52,8 @@ const distribution = barGauge({
     'No request': { expr: countOf(podsWithoutRequest, hasPeaks), color: colors.over },
   },
 })
+  // The id of the released panel, which links name.
+  .id(1_065_462_722)
   .orientation(VizOrientation.Vertical)
   .showUnfilled(false)
   .text(textSizes(11, 16));

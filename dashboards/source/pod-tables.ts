@@ -83,7 +83,9 @@ export const podTable = table({
     ...labelColumns,
     ...urgencyColumns(listed),
   },
-});
+})
+  // The id of the released panel, which links name.
+  .id(112_575_136);
 
 const unranked = `topk(${maxPods}, ${among(describedPods, podsWithoutRank)})`;
 

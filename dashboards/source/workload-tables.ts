@@ -148,7 +148,9 @@ export const workloadTable = table({
       pixels: 140,
     },
   },
-});
+})
+  // The id of the released panel, which links name.
+  .id(913_983_890);
 
 /** A cut that needs a decision has no patch, but its alert says what it could free. */
 const freed = `((-${change} or (${request} - ${advised}) * ${workloadValue(metrics.workloadReplicas)}) > 0)`;

@@ -1,10 +1,10 @@
 /** Small aggregates of each hour in the store. The ledger is checked against them. */
 import { sumBy, withLabel } from '../../../base/prometheus/promql.ts';
-import { containerPeakQuery } from '../ledger/peak-inputs.ts';
 import { listedPodsQuery } from '../ledger/spec-inputs.ts';
 import { askHours, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
 import { type Exporter, narrow, type QueryScope } from '../queries/scope.ts';
 import type { UsageSource } from '../queries/usage-sources.ts';
+import { containerPeakQuery } from '../queries/usage-sources.ts';
 import { killReasonSeries } from './kill-queries.ts';
 
 interface Total {

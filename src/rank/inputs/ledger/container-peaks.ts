@@ -14,8 +14,13 @@ import { labelList, maxBy, oneOf, withLabel } from '../../../base/prometheus/pro
 import { askByName, askHistoryInParts, askSamples } from '../queries/ask-in-parts.ts';
 import { askHours, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
 import { type LabelKeys, narrow, type QueryScope } from '../queries/scope.ts';
-import { containerSeries, inAnyPod, type UsageSource, usageKeys } from '../queries/usage-sources.ts';
-import { containerPeakQuery } from './peak-inputs.ts';
+import {
+  containerPeakQuery,
+  containerSeries,
+  inAnyPod,
+  type UsageSource,
+  usageKeys,
+} from '../queries/usage-sources.ts';
 
 /** For fewer hours, the additional queries cost more than they save. */
 const minHours = 12;

@@ -10,20 +10,15 @@ import { type PodName, scopeOfName } from '../queries/lifetimes.ts';
 import { leastHeldQuery } from '../queries/memory-kinds.ts';
 import { narrow, type QueryScope } from '../queries/scope.ts';
 import {
+  containerPeakQuery,
   containerSeries,
-  inAnyPod,
   podCgroupSeries,
   podUsageSources,
   recordedPeaks,
+  summedPeaks,
   type UsageSource,
   usageKeys,
 } from '../queries/usage-sources.ts';
-
-/** Hours with only downsampled container data use this sum, an upper bound because containers peak at different times. */
-export const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
-  isPlain: true,
-  peakQuery: (scope, range) => sumBy(usageKeys(scope), containerPeakQuery(scope, range)),
-};
 
 /** The highest usage of pods. If a source started later, the hours before come from the others. @throws PrometheusError */
 export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): Promise<HourlySeries[]> {
@@ -44,12 +39,6 @@ export async function askPodPeaks(question: HoursQuestion, usage: UsageSource): 
     if (last < first) break;
   }
   return found;
-}
-
-export function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
-  const { container } = scope.labels.cadvisor;
-  const selector = containerSeries(narrow(scope, inAnyPod(scope)));
-  return maxBy([...usageKeys(scope), container], `max_over_time(${selector}[${range}]${offset})`);
 }
 
 /** The part of an hour in which a name belonged to one pod. Usage series have no uid, so only time tells such pods apart. */

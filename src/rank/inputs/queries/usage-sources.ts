@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../base/foundation/time.ts';
 import { labelList, maxBy, minBy, sumBy } from '../../../base/prometheus/promql.ts';
-import { labelNames, type QueryScope, series } from './scope.ts';
+import { labelNames, narrow, type QueryScope, series } from './scope.ts';
 import type { InputSource } from './source.ts';
 
 /** A source of pod usage, with a query for peaks. */
@@ -161,3 +161,15 @@ export const podRssSources: readonly [InputSource, InputSource] = [
     },
   },
 ];
+
+export function containerPeakQuery(scope: QueryScope, range: string, offset = ''): string {
+  const { container } = scope.labels.cadvisor;
+  const selector = containerSeries(narrow(scope, inAnyPod(scope)));
+  return maxBy([...usageKeys(scope), container], `max_over_time(${selector}[${range}]${offset})`);
+}
+
+/** Hours with only downsampled container data use this sum, an upper bound because containers peak at different times. */
+export const summedPeaks: Pick<UsageSource, 'peakQuery' | 'isPlain'> = {
+  isPlain: true,
+  peakQuery: (scope, range) => sumBy(usageKeys(scope), containerPeakQuery(scope, range)),
+};

@@ -6,7 +6,6 @@ import { formatDuration } from '../../../base/foundation/time.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
 import { forHistory } from '../../../base/prometheus/history-client.ts';
 import { labelMatcher, maxBy, oneOf, overRange, quoteRegex } from '../../../base/prometheus/promql.ts';
-import { summedPeaks } from '../ledger/peak-inputs.ts';
 import {
   askHistoryInParts,
   askSamples,
@@ -16,7 +15,13 @@ import {
 } from '../queries/ask-in-parts.ts';
 import { type LabelKeys, narrow, type QueryScope } from '../queries/scope.ts';
 import { type SlotRange, slotAt, slotMs, weeksIn } from '../queries/slots.ts';
-import { containerSeries, recordedPeaks, type UsageSource, usageKeys } from '../queries/usage-sources.ts';
+import {
+  containerSeries,
+  recordedPeaks,
+  summedPeaks,
+  type UsageSource,
+  usageKeys,
+} from '../queries/usage-sources.ts';
 
 /** The pods of a namespace whose names are `prefix`, followed by the pattern `end`. */
 export interface NamesInNamespace {

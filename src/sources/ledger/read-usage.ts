@@ -20,6 +20,7 @@ import {
   askLoweredSpecs,
   askSomeSpecs,
   askSpecs,
+  narrowToPods,
   type SpecShortcuts,
 } from '../../rank/inputs/ledger/spec-inputs.ts';
 import { askByName } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -157,12 +158,14 @@ function askColumnsOfPart(
   part: Part,
   { specs }: SpecAnswers,
 ): Promise<ColumnAnswer[]> {
-  const hasRuns = specs.some(
+  const runs = specs.filter(
     ({ labels }) => labels.spec_part === 'pod' && !serviceKinds.includes(labels.created_by_kind ?? ''),
   );
-  return askColumns(question, ({ onlyOf, isAboutRuns, exporter }, ask) =>
-    onlyOf || (isAboutRuns && !hasRuns) ? undefined : ask(scopeOfPart(question.scope, exporter, part)),
-  );
+  return askColumns(question, ({ onlyOf, isAboutRuns, exporter }, ask) => {
+    if (onlyOf || (isAboutRuns && runs.length === 0)) return undefined;
+    const scope = scopeOfPart(question.scope, exporter, part);
+    return ask(isAboutRuns ? narrowToPods(scope, runs) : scope);
+  });
 }
 
 function askColumnsOfNames(

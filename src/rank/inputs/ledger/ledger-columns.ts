@@ -11,7 +11,7 @@ import { containerSeries, podCgroupSeries, usageKeys } from '../queries/usage-so
 export interface LedgerColumn extends Omit<HourlyQuery, 'id'> {
   /** If set, it is read only for a few pods of each template: those that ran for at most two hours, or the one that ended last. */
   readonly onlyOf?: 'shortRuns' | 'endedPods';
-  /** If true, it says nothing about the pods of services, so it is not read if there are no others. */
+  /** If true, it says nothing about the pods of services, so it is read only for the others. */
   readonly isAboutRuns?: true;
 }
 

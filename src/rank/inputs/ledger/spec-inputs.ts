@@ -28,6 +28,7 @@ import {
 import { askHours, type HourlyQuery, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
 import { type LabelKeys, labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
 import { ofContainer, ofPod } from '../queries/source.ts';
+import { valuesOf } from '../workloads/owner-inputs.ts';
 import { withWorkloadLabels } from '../workloads/role-inputs.ts';
 
 const isMemory = 'resource="memory"';
@@ -195,6 +196,22 @@ function prefixesOf(names: readonly string[]): string[] {
   return prefixes;
 }
 
+const startingWith = (label: string, prefixes: readonly string[]): string =>
+  labelMatcher(label, '=~', `(${prefixes.map(quoteRegex).join('|')}).*`);
+
+/** Narrows a scope to the namespaces and name prefixes of some pods, as far as those fit into a query. */
+export function narrowToPods(scope: QueryScope, pods: readonly HourlySeries[]): QueryScope {
+  const { namespace, pod } = scope.labels.ksm;
+  const matchers = [
+    oneOf(namespace, valuesOf(pods, namespace)),
+    startingWith(pod, prefixesOf(valuesOf(pods, pod))),
+  ];
+  return matchers.reduce((narrowed, matcher) => {
+    const narrower = narrow(narrowed, [matcher]);
+    return (narrower.matchers?.length ?? 0) <= fewNamesBytes ? narrower : narrowed;
+  }, scope);
+}
+
 const podHours = (pods: readonly HourlySeries[]): number =>
   pods.reduce((sum, { hours }) => sum + hours.length, 0);
 
@@ -218,10 +235,8 @@ async function askPeriod(
     const atEnd = { ...question, timeMs: hours.last * hourMs };
     return (await Promise.all(queries.map((query) => askDownsampled('pod_specs', query, atEnd)))).flat();
   };
-  const briefQuery = (prefixes: readonly string[]): string => {
-    const matcher = labelMatcher(pod, '=~', `(${prefixes.map(quoteRegex).join('|')}).*`);
-    return anyOf(periodQueries(narrow(scope, [matcher]), everySample));
-  };
+  const briefQuery = (prefixes: readonly string[]): string =>
+    anyOf(periodQueries(narrow(scope, [startingWith(pod, prefixes)]), everySample));
   const nameOf = ({ labels }: HourlySeries): string => labels[pod] ?? '';
   const brief = pods.filter((one) => one.hours.length <= briefHours);
   // The scope may name pods too, and each selector repeats both.

@@ -38,6 +38,8 @@ export type ReadName =
 export interface CommandReads extends ReadCounts {
   /** Of Prometheus. */
   readonly cpuSeconds: number;
+  /** Of the command. */
+  readonly ownCpuSeconds: number;
   readonly output: string;
 }
 
@@ -50,8 +52,12 @@ type Run = (readCase: ReadCase, cacheHome: string, nowMs?: number) => Promise<Co
 type RunPlain = () => Promise<CommandReads>;
 
 /** CPU times are noisy, so the quickest run counts. */
-const quickest = (runs: readonly CommandReads[]): number =>
-  Math.min(...runs.map(({ cpuSeconds }) => cpuSeconds));
+function quickest(runs: readonly CommandReads[]): Pick<CommandReads, 'cpuSeconds' | 'ownCpuSeconds'> {
+  return {
+    cpuSeconds: Math.min(...runs.map(({ cpuSeconds }) => cpuSeconds)),
+    ownCpuSeconds: Math.min(...runs.map(({ ownCpuSeconds }) => ownCpuSeconds)),
+  };
+}
 
 /** Rejects if a query fails or a command lacks its answer. */
 export async function measureReads(say: Say): Promise<ReadFigures> {
@@ -68,13 +74,12 @@ export async function measureReads(say: Say): Promise<ReadFigures> {
         reviews.push(await run(readCases['a first review'], cacheHome, endMs - 10 * minuteMs));
         plainRuns.push(await runPlain());
       }
-      figures['the plain query'] = { ...plain, cpuSeconds: quickest(plainRuns) };
+      figures['the plain query'] = { ...plain, ...quickest(plainRuns) };
       for (const [name, readCase] of Object.entries<ReadCase>(readCases)) {
         const cacheHome = join(folder, name);
         if (readCase.isCached) await cp(earlier, cacheHome, { recursive: true });
         const reads = await run(readCase, cacheHome);
-        figures[name] =
-          name === 'a first review' ? { ...reads, cpuSeconds: quickest([...reviews, reads]) } : reads;
+        figures[name] = name === 'a first review' ? { ...reads, ...quickest([...reviews, reads]) } : reads;
       }
     });
     return { ...figures, ...(await measureChanges(folder, say)) } as ReadFigures;
@@ -112,22 +117,22 @@ async function onStore<Result>(
 
   async function run({ args, proof }: ReadCase, cacheHome: string, nowMs = endMs): Promise<CommandReads> {
     say(args);
-    let output = '';
+    let [output, ownCpuSeconds] = ['', 0];
     const cpuSeconds = await cpuSecondsFor(prometheus.url, async () => {
       command = startOnTerminal([...args.split(' '), ...source], nowMs, cacheHome);
-      output = await command.output;
+      [output, ownCpuSeconds] = await Promise.all([command.output, command.cpuSeconds]);
     });
     const counts = meter.take();
     if (counts.failures > 0) throw new Error(`${counts.failures} queries of ${args} failed`);
     if (!proof.test(output)) throw new Error(`${args} did not print ${proof}:\n${output}`);
-    return { ...counts, cpuSeconds, output };
+    return { ...counts, cpuSeconds, ownCpuSeconds, output };
   }
 
   async function runPlain(): Promise<CommandReads> {
     say('the plain query');
     command = undefined;
     const cpuSeconds = await cpuSecondsFor(prometheus.url, () => ask(meter.url, plainQuery));
-    return { ...meter.take(), cpuSeconds, output: '' };
+    return { ...meter.take(), cpuSeconds, ownCpuSeconds: 0, output: '' };
   }
 
   try {

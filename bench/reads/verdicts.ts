@@ -11,6 +11,10 @@ function samplesOf(name: ReadName, gate: number): Budget<ReadFigures> {
   };
 }
 
+function roundTripsOf(name: ReadName, gate: number): Budget<ReadFigures> {
+  return { name: `round trips of ${name}`, unit: '', gate, measured: (figures) => figures[name].roundTrips };
+}
+
 export const readBudgets: readonly Budget<ReadFigures>[] = [
   samplesOf('pods', 46),
   samplesOf('pods -n', 6),
@@ -20,11 +24,14 @@ export const readBudgets: readonly Budget<ReadFigures>[] = [
   samplesOf('a first review', 90),
   samplesOf('a second review', 16),
   samplesOf('a second preview', 14),
+  roundTripsOf('pods', 20),
+  roundTripsOf('NAMESPACE/NAME', 22),
+  roundTripsOf('a first review', 115),
   {
-    name: 'round trips of a first review',
-    unit: '',
-    gate: 190,
-    measured: (figures) => figures['a first review'].roundTrips,
+    name: 'own CPU time of a first review, against the plain query',
+    unit: '×',
+    gate: 2.3,
+    measured: (figures) => figures['a first review'].ownCpuSeconds / figures['the plain query'].cpuSeconds,
   },
   {
     name: 'reviews that the cache changed',
@@ -50,14 +57,16 @@ export function readTable(figures: ReadFigures): string {
       'million samples',
       "Prometheus' CPU time",
       'against the plain query',
+      'own CPU time',
     ],
-    Object.entries(figures).map(([name, { queries, roundTrips, samples, cpuSeconds }]) => [
+    Object.entries(figures).map(([name, { queries, roundTrips, samples, cpuSeconds, ownCpuSeconds }]) => [
       name,
       count(queries),
       count(roundTrips),
       (samples / 1e6).toFixed(1),
       seconds(cpuSeconds),
       `${(cpuSeconds / figures['the plain query'].cpuSeconds).toFixed(1)} ×`,
+      seconds(ownCpuSeconds),
     ]),
   );
 }

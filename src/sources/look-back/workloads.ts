@@ -3,6 +3,7 @@
 import { groupBy } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
+import { joiningSameQueries } from '../../base/prometheus/together.ts';
 import { lookBackOf, type NamedPast, type PastSeries } from '../../explain/sizing/earlier-weeks.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -159,6 +160,9 @@ async function search(all: readonly Search[], question: LookBackQuestion): Promi
     ({ peaks, lastSlot }) => peaks.readUntil < lastSlot,
   );
   const alike = groupBy(due, ({ peaks, lastSlot, of }) => [peaks.readUntil, lastSlot, of].join());
+  // The answers about one workload are small, so its usage and its kills share their requests.
+  const isOfOne = new Set(due.map(({ namespace, prefix }) => joinKey(namespace, prefix))).size === 1;
+  const client = isOfOne ? joiningSameQueries(question.client) : question.client;
   function record({ cluster, peaks }: Search, found: FoundPeaks): void {
     if (found.cluster !== (cluster ?? found.cluster)) return;
     for (const [i, slot] of found.slots.entries()) recordPeak(peaks, found, slot, found.bytes[i] ?? 0);
@@ -172,7 +176,7 @@ async function search(all: readonly Search[], question: LookBackQuestion): Promi
           of,
         },
       ] = searches as [Search];
-      const asked = { ...question, id: 'look_back', slots: { first: readUntil + 1, last: lastSlot } };
+      const asked = { ...question, client, id: 'look_back', slots: { first: readUntil + 1, last: lastSlot } };
       if (of === 'kills') await askNamedKills(searches, asked, record);
       else await askNamedPeaks(searches, of === 'pods' ? asked : { ...asked, usage: of }, record);
       for (const { peaks } of searches)

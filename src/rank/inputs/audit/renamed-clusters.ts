@@ -31,7 +31,7 @@ export interface NamesQuestion extends Question {
 
 interface Continuation {
   readonly name: string;
-  /** The other names that had one of its nodes. It has none if it goes on with nodes of its own. */
+  /** The other names that had one of its nodes. It has none if it still has nodes of its own. */
   readonly neighbors: readonly string[];
   /** The names under which its pods continue. */
   readonly successors: readonly string[];

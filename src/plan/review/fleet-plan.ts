@@ -245,8 +245,13 @@ function jointChange(group: Sharers, chosen: ReadonlySet<WorkloadReview>, fleet:
   );
 }
 
-function lowersAnything({ own }: ReviewPatch): boolean {
-  return own.some(
+function lowersAnything(change: ReviewPatch): boolean {
+  return loweredParts(change).length > 0;
+}
+
+/** The containers that get a lower request or limit. */
+export function loweredParts({ own }: ReviewPatch): readonly ContainerSizing[] {
+  return own.filter(
     ({
       requestBytes = 0,
       recommendedRequestBytes = requestBytes,

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import { fleetRepository, type Layout } from '../../plan/repository/fleet-repository.ts';
 import { environmentWithPrograms, filesIn, missing } from '../../plan/repository/sample-repository.ts';
 import { startSession } from '../../show/cli/session.ts';
-import { nowMs } from '../../sources/revised-cluster.ts';
+import { nowMs, seriesOfPod } from '../../sources/revised-cluster.ts';
 import { missingBuild } from '../../support/build.ts';
 import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith } from '../../support/prometheus.ts';
@@ -11,6 +12,22 @@ import { remembering } from '../../support/remembering-proxy.ts';
 import { startServiceAt } from '../../support/service.ts';
 import { fleetOf, request } from './one-workload.ts';
 import { weeklyJob } from './weekly-job.ts';
+
+/** prod-eu still runs, but has had no pod of the workload for 40 hours. */
+function pausedIn(fleet: string, usage: number) {
+  const usages = { 'prod-eu': usage, 'prod-us': 200 };
+  const isOfPod = ({ labels }: WrittenSeries) => labels.__name__ !== 'kube_node_info';
+  return [
+    ...fleetOf(fleet, usages, { 'prod-eu': 40 }).filter(isOfPod),
+    ...fleetOf(fleet, usages)
+      .filter((one) => !isOfPod(one))
+      .map((one) => ({ ...one, labels: { ...one.labels, system_uuid: `${one.labels.cluster}` } })),
+    ...seriesOfPod({ name: 'other', containers: { app: { request: 100, use: 90 } } }).map((one) => ({
+      ...one,
+      labels: { ...one.labels, fleet, cluster: 'prod-eu' },
+    })),
+  ];
+}
 
 const store = await remembering(
   await startPrometheusWith([
@@ -32,6 +49,8 @@ const store = await remembering(
         : one,
     ),
     ...fleetOf('silent', { 'prod-eu': 850, 'prod-us': 200 }, { 'prod-eu': 5 }),
+    ...pausedIn('paused', 850),
+    ...pausedIn('paused-small', 150),
   ]),
 );
 const prometheus = await startHoldingProxy(store.url);
@@ -243,6 +262,19 @@ describe.skipIf(missing)(`review --patch${missing}`, () => {
   it('keeps the history of a cluster that was renamed', async () => {
     expect((await review('fleet="renamed"', '--patch')).stdout).toContain('peaked at 500Mi');
   });
+
+  it.each([[[]], [['--cluster=prod-us']]])(
+    'lowers nothing below what a running cluster used before the window, with %j',
+    async (flags) => {
+      const patchOf = async (selector: string) =>
+        (await review(selector, ...flags, '--window.duration=30h', '--patch')).stdout;
+      const held = await patchOf('fleet="paused"');
+      expect(memoryIn(held)).toBeNaN();
+      expect(held).toContain('it also ran in prod-eu, where its need is unknown');
+      expect(memoryIn(await patchOf('fleet="paused-small"'))).toBeLessThan(300);
+      expect(memoryIn(await patchOf('fleet="paused",cluster!="prod-eu"'))).toBeLessThan(300);
+    },
+  );
 
   it('lowers nothing that ran in a cluster whose series stopped, until the selector excludes that', async () => {
     const { stdout } = await review('fleet="silent",cluster="prod-us"', '--patch');

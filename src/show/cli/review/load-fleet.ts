@@ -13,6 +13,7 @@ import { sourceOfClusters } from '../../../sources/review/other-source.ts';
 import type { ReviewReading } from '../../../sources/review/review.ts';
 import type { PrometheusSource, Source } from '../../../sources/source.ts';
 import { UnusableInputsError } from '../../../sources/unusable-inputs.ts';
+import { findEarlierNeeds } from '../../../sources/workloads/earlier-needs.ts';
 import { findOtherClusters } from '../../../sources/workloads/other-clusters.ts';
 import type { CommandContext } from '../command-context.ts';
 import { loadReview } from '../load-review.ts';
@@ -37,10 +38,13 @@ export async function loadFleet(
   if (selector === undefined) return { chosen };
   const cluster = selectedCluster(settings)?.name ?? source.newest?.times[0]?.labels[selector.label];
   const measured = clustersIn(snapshot.nodes).flatMap((name) => name ?? cluster ?? []);
-  const workloads = planPatchSet(chosen).accepted.map(({ review }) => review);
+  const changes = planPatchSet(chosen).accepted;
+  const workloads = changes.map(({ review }) => review);
   if (measured.length === 0 || workloads.length === 0) return { chosen, cluster };
   return await withBackend(source, context, async (backend): Promise<Fleet> => {
-    const othersOf = await findOtherClusters({ selector, measured, workloads, snapshot }, backend);
+    const search = { selector, measured, snapshot };
+    const othersOf = await findOtherClusters({ ...search, workloads }, backend);
+    const earlierOf = await findEarlierNeeds({ ...search, changes, othersOf }, backend);
     const others = [...new Set(workloads.flatMap(({ workload }) => othersOf(workload)))].sort(compareText);
     const reading =
       others.length > 0 && selector.isNarrowed
@@ -51,7 +55,10 @@ export async function loadFleet(
       chosen,
       cluster,
       compared: reading && reviewOthers(reading),
-      unreadOf: (workload) => othersOf(workload).filter((name) => !read.includes(name)),
+      unreadOf: (workload) => [
+        ...othersOf(workload).filter((name) => !read.includes(name)),
+        ...earlierOf(workload),
+      ],
     };
   });
 }

@@ -19,6 +19,7 @@ import {
 } from '../../../rank/ranking/window-coverage.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
+import { findEarlierNeeds } from '../../../sources/workloads/earlier-needs.ts';
 import { findOtherClusters, selectionOf } from '../../../sources/workloads/other-clusters.ts';
 import { reviewPatches } from '../../report/patch.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
@@ -130,12 +131,15 @@ function busierClustersOf({ plan }: Snapshot): Snapshot['namesakes'] {
 /** The service has no history of the clusters outside its selector, so it lowers no workload that also runs there. */
 async function patchesOf(chosen: ScopedReview, snapshot: Snapshot, backend: Backend): Promise<string> {
   const { selector, cluster, measured } = selectionOf(backend, snapshot, true);
-  const workloads = planPatchSet(chosen).accepted.map(({ review }) => review);
-  const unreadOf =
-    selector && measured.length > 0
-      ? await findOtherClusters({ selector, measured, workloads, snapshot }, backend)
-      : undefined;
-  return reviewPatches(chosen, { cluster, unreadOf });
+  if (selector === undefined || measured.length === 0) return reviewPatches(chosen, { cluster });
+  const changes = planPatchSet(chosen).accepted;
+  const search = { selector, measured, snapshot };
+  const othersOf = await findOtherClusters(
+    { ...search, workloads: changes.map(({ review }) => review) },
+    backend,
+  );
+  const earlierOf = await findEarlierNeeds({ ...search, changes, othersOf }, backend);
+  return reviewPatches(chosen, { cluster, unreadOf: (one) => [...othersOf(one), ...earlierOf(one)] });
 }
 
 /** A saved file looks complete, and patches without their data would read as "nothing to change". */

@@ -10,7 +10,7 @@ import { namePrefixOf } from '../../rank/cluster/workloads/run-family.ts';
 import { type FoundEvictions, listEvictions } from '../../sources/incidents/eviction-list.ts';
 import { findNamedEnd, type NamedEnd } from '../../sources/incidents/named-end.ts';
 import type { ExplainedEviction } from '../../sources/incidents/past-eviction.ts';
-import type { EndSearch } from '../../sources/incidents/records.ts';
+import type { EndSearch, NarrowedSearch } from '../../sources/incidents/records.ts';
 import { loadSource } from '../../sources/load.ts';
 import type { Source } from '../../sources/source.ts';
 import { UnusableInputsError } from '../../sources/unusable-inputs.ts';
@@ -34,7 +34,7 @@ import { evictionListFormats, noEvictionsLine } from './views/eviction-list.ts';
 import { evictionFormats } from './views/evictions.ts';
 import { killsNote, lastKillFormats } from './views/kills.ts';
 
-export interface EndOptions extends OutputOptions {
+export interface EndOptions extends OutputOptions, NarrowedSearch {
   readonly namespace?: string;
   readonly since: string;
   readonly verbose?: true;
@@ -62,7 +62,7 @@ export async function explainEnd(
   const readWeek = (end: PodEnd): Promise<KillSizing> => readSizing(end, source, context);
   const named = await findNamedEnd(
     source,
-    { ...search, name, readSizing: readWeek },
+    { ...search, name, only: given.only, readSizing: readWeek },
     historyContext(context),
   );
   const { end, explained, killed } = named;

@@ -1,13 +1,12 @@
 import { describeError } from '../../base/foundation/errors.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
-import { labelMatcher } from '../../base/prometheus/promql.ts';
 import type { EvictionHistory } from '../../explain/incidents/evictions.ts';
 import { type Kill, mergeKills } from '../../explain/incidents/kills.ts';
 import { isEviction, type PodEnd } from '../../explain/incidents/pod-end.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { withPrometheus } from '../backend.ts';
-import { partsByPrefix, prefixOfPod } from '../ledger/selection.ts';
+import { prefixOfPod } from '../ledger/selection.ts';
 import type { PrometheusSource, SourceContext, SourceWithoutHistory } from '../source.ts';
 import type { HistoryContext } from './object-ends.ts';
 import { factsOfPeriod } from './period-facts.ts';
@@ -71,16 +70,11 @@ export function listWorkloadEvictions(
   search: EndSearch & { readonly pod: Pod },
   context: SourceContext,
 ): Promise<readonly PodEnd[]> {
-  const { pod } = search;
+  const only = prefixOfPod(search.pod);
   return withPrometheus(prometheus, context, async (backend) => {
-    const keys = backend.scope.labels.ksm;
-    const ofPods = [
-      labelMatcher(keys.namespace, '=', pod.namespace),
-      ...partsByPrefix([prefixOfPod(pod)]).flatMap((part) => part.pods(keys.pod)),
-    ];
     const { proxy } = backend;
     const reported = await readObjectsBehind(prometheus, search, { ...context, ...(proxy && { proxy }) });
-    const { evictions, ends } = await findEndHistory(backend, { ...search, ofPods }, reported.ends);
+    const { evictions, ends } = await findEndHistory(backend, { ...search, only }, reported.ends);
     return [...evictions, ...onlyReportedIn(ends, search)];
   });
 }

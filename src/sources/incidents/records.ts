@@ -10,6 +10,7 @@ import type { EndingScope } from '../../base/kubernetes/live-endings.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
 import { asPodName } from '../../rank/cluster/names/workload-name.ts';
 import { DiscoveryError } from '../discovery/discover.ts';
+import type { NamePrefix } from '../ledger/selection.ts';
 import {
   type PrometheusSource,
   type SourceContext,
@@ -18,7 +19,12 @@ import {
 } from '../source.ts';
 import { type HistoryContext, type ObjectEnds, readObjectEnds } from './object-ends.ts';
 
-export interface EndSearch extends EndingScope {
+export interface NarrowedSearch {
+  /** Prometheus is searched only for these pods, which takes one query instead of one for every 12 hours. */
+  readonly only?: NamePrefix | undefined;
+}
+
+export interface EndSearch extends EndingScope, NarrowedSearch {
   readonly sinceMs: number;
   readonly nowMs: number;
 }

@@ -2,12 +2,13 @@
 
 import { UsageError } from '../../base/foundation/errors.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
+import { labelMatcher } from '../../base/prometheus/promql.ts';
 import { joinEvictions } from '../../explain/incidents/evictions.ts';
 import { endInLastSamples } from '../../explain/incidents/last-samples.ts';
 import { type EndHistory, mergeEnds } from '../../explain/incidents/merge-ends.ts';
 import type { PodEnd } from '../../explain/incidents/pod-end.ts';
 import { clusterOf } from '../../rank/cluster/names/keys.ts';
-import { collectEvictions, type EvictionQuestion } from '../../rank/inputs/incidents/eviction-inputs.ts';
+import { collectEvictions } from '../../rank/inputs/incidents/eviction-inputs.ts';
 import {
   collectLastSamples,
   collectPodLives,
@@ -16,6 +17,8 @@ import {
   type WantedPod,
 } from '../../rank/inputs/incidents/last-samples.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { podsWithPrefix } from '../ledger/selection.ts';
+import type { NarrowedSearch } from './records.ts';
 
 /**
  * Returns the evictions of a period, including those without a known pod, and says what the search can miss.
@@ -24,9 +27,14 @@ import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
  */
 export async function findEndHistory(
   { client, scope }: Backend,
-  { sinceMs, nowMs, ofPods }: SearchRange & Pick<EvictionQuestion, 'ofPods'>,
+  { sinceMs, nowMs, only }: SearchRange & NarrowedSearch,
   others: readonly PodEnd[] = [],
 ): Promise<EndHistory> {
+  const keys = scope.labels.ksm;
+  const ofPods = only && [
+    labelMatcher(keys.namespace, '=', only.namespace),
+    ...podsWithPrefix(only, keys.pod),
+  ];
   return mergeEnds(
     joinEvictions(
       await collectEvictions({ client: forHistory(client), scope, timeMs: nowMs, sinceMs, ofPods }),

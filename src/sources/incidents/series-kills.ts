@@ -14,17 +14,23 @@ import { askByName, askSamples, type Backend } from '../../rank/inputs/queries/a
 import { labelNames, series } from '../../rank/inputs/queries/scope.ts';
 import { ofPod } from '../../rank/inputs/queries/source.ts';
 import { collectOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
+import { podsWithPrefix } from '../ledger/selection.ts';
+import type { NarrowedSearch } from './records.ts';
 
-interface KillSearch extends SearchRange {
+interface KillSearch extends SearchRange, NarrowedSearch {
   readonly namespace?: string | undefined;
 }
 
-const questionOf = ({ client, scope }: Backend, { sinceMs, nowMs, namespace }: KillSearch): KillQuestion => ({
+const questionOf = (
+  { client, scope }: Backend,
+  { sinceMs, nowMs, namespace, only }: KillSearch,
+): KillQuestion => ({
   client,
   scope,
   timeMs: nowMs,
   sinceMs,
   namespaces: namespace === undefined ? undefined : [namespace],
+  pods: only && ((label) => podsWithPrefix(only, label)),
 });
 
 /** Returns the kills, newest first, without examining their cause. @throws PrometheusError */

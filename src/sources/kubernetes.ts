@@ -5,7 +5,6 @@ import { memoryLimit } from '../base/kubelet/request.ts';
 import { isForKubelet, type KubernetesApi } from '../base/kubernetes/api.ts';
 import type { ClusterObjects } from '../base/kubernetes/cluster-objects.ts';
 import type { DocumentProblem } from '../base/kubernetes/documents.ts';
-import { withKubectl } from '../base/kubernetes/kubectl.ts';
 import type { KubeletThresholds } from '../base/kubernetes/kubelet-thresholds.ts';
 import { readLiveCluster } from '../base/kubernetes/live-cluster.ts';
 import { joinPolicies } from '../base/kubernetes/namespace-policies.ts';
@@ -16,6 +15,7 @@ import { buildSnapshot } from '../plan/review/sized-snapshot.ts';
 import { buildKubernetesCluster, type KubernetesCluster } from '../rank/cluster/kubernetes-cluster.ts';
 import { ownerKeyText, workloadKeyText } from '../rank/cluster/workloads/workload.ts';
 import { snapshotSettings } from '../rank/ranking/build-snapshot.ts';
+import { openKubectl } from './open-kubectl.ts';
 import {
   type LiveSource,
   type LoadOutcome,
@@ -30,7 +30,7 @@ export interface LiveObjects extends ClusterObjects {
   readonly kubelets: KubeletThresholds;
 }
 
-/** Reads a running cluster. `use` gets a context with the same kubectl, which saves another login. @throws KubernetesApiError */
+/** Reads a running cluster. `use` gets a context that is logged in. @throws KubernetesApiError */
 export function withLiveObjects<Result>(
   { flags }: LiveSource,
   context: SourceContext,
@@ -45,22 +45,22 @@ export function withLiveObjects<Result>(
 /** Runs `read` with the API of the running cluster, and shows its progress. @throws KubernetesApiError */
 export function withLiveApi<Result>(
   flags: readonly string[],
-  { environment, prompt, withProgress, proxy }: SourceContext,
+  context: SourceContext,
   read: (api: KubernetesApi, socketPath: string) => Promise<Result>,
 ): Promise<Result> {
+  const { withProgress, proxy } = context;
   if (proxy !== undefined) return read(proxy.api, proxy.socketPath);
-  return withProgress((show) => {
+  return withProgress(async (show) => {
     // kubectl may ask for a login after this text.
     show('waiting for the Kubernetes API: ');
-    return withKubectl({ flags, environment, show: prompt }, (api, socketPath) => {
-      let answers = 0;
-      const counted: KubernetesApi = async (...request) => {
-        const answer = await api(...request);
-        show(`reading the cluster: ${++answers} answers`);
-        return answer;
-      };
-      return read(counted, socketPath);
-    });
+    const { api, socketPath } = await openKubectl(flags, context);
+    let answers = 0;
+    const counted: KubernetesApi = async (...request) => {
+      const answer = await api(...request);
+      show(`reading the cluster: ${++answers} answers`);
+      return answer;
+    };
+    return await read(counted, socketPath);
   });
 }
 

@@ -60,30 +60,3 @@ export function createObjectLister(question: Question, { open, isOwn }: ApiAcces
     }
   };
 }
-
-/** Runs `use`, and keeps the API open from its first request until then. Starting kubectl takes time, and may ask for a login. */
-export async function withLazyApi<Result>(
-  withApi: (read: (api: KubernetesApi) => Promise<void>) => Promise<void>,
-  use: (open: ApiAccess['open']) => Promise<Result>,
-): Promise<Result> {
-  let close: (() => void) | undefined;
-  const isDone = new Promise<void>((resolve) => {
-    close = resolve;
-  });
-  let opened: Promise<KubernetesApi> | undefined;
-  let closed: Promise<void> | undefined;
-  try {
-    return await use(() => {
-      opened ??= new Promise((resolve, reject) => {
-        closed = withApi((api) => {
-          resolve(api);
-          return isDone;
-        }).catch(reject);
-      });
-      return opened;
-    });
-  } finally {
-    close?.();
-    await closed;
-  }
-}

@@ -8,6 +8,7 @@ import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { dayMs, mi } from '../../demo/cluster/units.ts';
 import { sendJson, startWireServer } from '../base/prometheus/wire-server.ts';
 import { type SessionResult, startSession } from '../show/cli/session.ts';
+import { startHoldingProxy } from '../support/holding-proxy.ts';
 import { fixedMoment } from '../support/moment.ts';
 import type { ReviewJson } from '../support/review.ts';
 import { throughKubectl, unwrapped } from './answers/reading.ts';
@@ -119,6 +120,18 @@ test('neither twin gets advice if the backend warns about its answers', async ()
   for (const name of ['oversized-busy', 'oversized-resting'])
     expect(rowOf(name, review)).toMatchObject({ recommendedRequestBytes: null, plannedRequestBytes: null });
   expect(unwrapped(await run('jobs/oversized-resting'))).toContain('its series are incomplete');
+});
+
+test("a resting job's last kill is searched only among its own pods", async () => {
+  const proxy = await startHoldingProxy(store.url);
+  onTestFinished(() => proxy.stop());
+  const session = startSession({ nowMs, columns: 240 });
+  onTestFinished(session.end);
+  const { stdout } = await session.run('jobs/killed-resting', `--prometheus.url=${proxy.url}`);
+  expect(stdout).toMatch(/It has no pod now.*OOM-KILLED: jobs\/killed-resting, container app, 2 times/s);
+  const ofHalfDays = proxy.queries.filter(({ query }) => /_reason\{.*\[\d{5,}s/.test(query));
+  expect(ofHalfDays.length).toBeGreaterThan(0);
+  expect(ofHalfDays.filter(({ query }) => !query.includes('killed-resting'))).toEqual([]);
 });
 
 function cronJob(name: string, request: string) {

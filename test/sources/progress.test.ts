@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/base/config/options.ts';
+import { keptOpen } from '../../src/base/foundation/kept-open.ts';
 import { withPrometheus } from '../../src/sources/backend.ts';
 import type { SourceContext } from '../../src/sources/source.ts';
 
@@ -20,6 +21,7 @@ it('continues to count answers when a command opens its Prometheus again', async
     environment: {},
     prompt: () => undefined,
     note: () => undefined,
+    kubectl: keptOpen(),
     withProgress: (task) => task((text) => void counts.push(Number(/(\d+) answers$/.exec(text)?.[1]))),
   };
   for (const query of ['first', 'second']) {

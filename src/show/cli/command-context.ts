@@ -1,7 +1,9 @@
 import type { Command } from 'commander';
 import { EvictrankError, UsageError } from '../../base/foundation/errors.ts';
+import type { KeptOpen } from '../../base/foundation/kept-open.ts';
 import type { Clock } from '../../base/foundation/time.ts';
 import { enumerate } from '../../base/foundation/words.ts';
+import type { KubectlProxy } from '../../base/kubernetes/kubectl.ts';
 import { closestName } from '../../explain/advice/names/nearest-name.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import { clustersIn, type FoundPod, type RankedNode } from '../../rank/ranking/ranked-node.ts';
@@ -22,6 +24,8 @@ export interface CommandContext {
   readonly presentMs?: number;
   /** These are the options of this command line. */
   readonly given?: Readonly<Record<string, unknown>>;
+  /** It is closed when the command ends. */
+  readonly kubectl: KeptOpen<KubectlProxy>;
   /** Adds a line to standard error, printed after the answer. */
   note(text: string): void;
   /** Sets the step that follows all notes and any error. */

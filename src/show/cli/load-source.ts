@@ -36,12 +36,13 @@ export interface CommandNeeds extends Needs {
 
 /** Lets a source show its progress and prompts in the terminal. */
 export function sourceContext(context: CommandContext): SourceContext {
-  const { clock, presentMs, terminal, note, given = {} } = context;
+  const { clock, presentMs, terminal, kubectl, note, given = {} } = context;
   const { environment } = terminal;
   return {
     clock,
     presentMs,
     environment,
+    kubectl,
     prompt: terminal.note,
     note,
     onSilentService(service, source) {

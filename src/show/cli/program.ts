@@ -1,6 +1,7 @@
 import { Command, CommanderError, Help, type HelpConfiguration } from 'commander';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { describeError, UsageError } from '../../base/foundation/errors.ts';
+import { keptOpen } from '../../base/foundation/kept-open.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { type Clock, parseMoment, systemClock } from '../../base/foundation/time.ts';
 import { readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
@@ -176,6 +177,7 @@ export async function runProgram(
   const context: CommandContext = {
     terminal,
     clock,
+    kubectl: keptOpen(),
     note: (text) => void notes.push(text),
     endWith(step) {
       lastStep = step;
@@ -269,6 +271,7 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
       exitCode = isUsage ? 2 : 1;
     }
   }
+  await context.kubectl.close();
   tellNotes();
   return exitCode;
 }

@@ -30,6 +30,8 @@ export async function* loadRounds(
     });
     if (watch && terminal.isOutputTerminal) terminal.write(clearScreen);
     yield loaded;
+    // The next round starts kubectl again, in case it has ended or needs a new login.
+    await context.kubectl.reset();
     context.tellNotes();
   } while (watch && (await delay(watchMs, true)));
 }

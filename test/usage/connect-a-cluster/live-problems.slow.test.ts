@@ -183,6 +183,20 @@ describe('a cluster with problems', () => {
     expect(shown.join('')).toContain('To sign in, open https://login.example\n');
   });
 
+  it('logs in only once for a command with several reads', async () => {
+    const authority = await createAuthority('CA');
+    const credential = { apiVersion: 'client.authentication.k8s.io/v1beta1', kind: 'ExecCredential' };
+    const answer = JSON.stringify({ ...credential, status: { token: 'reader' } });
+    const args = ['-c', `echo 'Signing in' >&2; echo '${answer}'`];
+    const { kubeconfig } = await startRecordedApi(session, answerRecorded, {
+      user: { exec: { apiVersion: credential.apiVersion, command: 'sh', args } },
+      tls: { key: authority.private, cert: authority.cert },
+    });
+    const { stderr } = await session.run('shop/missing', `--kubeconfig=${kubeconfig}`);
+    expect(stderr).toContain('no node, pod or running workload is named');
+    expect(stderr.match(/Signing in/g)).toHaveLength(1);
+  });
+
   it('names a missing permission whose effect is not described', async () => {
     const { kubeconfig } = await startRecordedApi(session, (response) => sendJson(response, {}, 403));
     await withKubectl({ flags: [`--kubeconfig=${kubeconfig}`], environment, show() {} }, async (api) => {

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hourMs } from '../../../demo/cluster/units.ts';
+import { keptOpen } from '../../../src/base/foundation/kept-open.ts';
 import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import { prometheusSource } from '../../../src/show/cli/choose-source.ts';
 import { previewPlan } from '../../../src/sources/extras/plan.ts';
@@ -73,6 +74,7 @@ test("the service's planner patches only in the cluster that has series of limit
       environment: {},
       prompt: ignore,
       note: ignore,
+      kubectl: keptOpen(),
       withProgress: (task) => task(ignore),
     },
     { needsWindow: true, extras: [policies, previewPlan] },

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import { fleetRepository, type Layout } from '../../plan/repository/fleet-repository.ts';
@@ -10,6 +11,7 @@ import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';
 import { startServiceAt } from '../../support/service.ts';
+import { startWireBackend } from '../../support/wire-backend.ts';
 import { fleetOf, request } from './one-workload.ts';
 import { weeklyJob } from './weekly-job.ts';
 
@@ -49,6 +51,11 @@ const store = await remembering(
         : one,
     ),
     ...fleetOf('silent', { 'prod-eu': 850, 'prod-us': 200 }, { 'prod-eu': 5 }),
+    ...fleetOf('renamed-early', { old: 600, new: 200 }, { old: 30 }).map((one) =>
+      one.labels.cluster === 'new'
+        ? { ...one, timesMs: one.timesMs.slice(-361), values: one.values.slice(-361) }
+        : one,
+    ),
     ...pausedIn('paused', 850),
     ...pausedIn('paused-small', 150),
   ]),
@@ -261,6 +268,19 @@ describe.skipIf(missing)(`review --patch${missing}`, () => {
 
   it('keeps the history of a cluster that was renamed', async () => {
     expect((await review('fleet="renamed"', '--patch')).stdout).toContain('peaked at 500Mi');
+  });
+
+  it('covers the peak before a rename even if the search for earlier names fails', async () => {
+    const { url } = await startWireBackend(async (question, response) => {
+      const body = new URLSearchParams(await readText(question));
+      if (body.get('query')?.includes('* time())[')) return void response.writeHead(504).end();
+      const answer = await fetch(store.url + question.url, { method: 'POST', body });
+      response.writeHead(answer.status, { 'content-type': 'application/json' }).end(await answer.text());
+    });
+    const { stdout, stderr } = await review('fleet="renamed-early"', `--prometheus.url=${url}`, '-o', 'json');
+    expect(stderr).toContain('lacks its earlier hours');
+    const [api] = JSON.parse(stdout).workloads;
+    expect(api.plannedRequestBytes, stdout).toBeGreaterThan(600 * 2 ** 20);
   });
 
   it.each([[[]], [['--cluster=prod-us']]])(

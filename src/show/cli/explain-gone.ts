@@ -2,7 +2,6 @@ import { NotFoundError } from '../../base/foundation/errors.ts';
 import { asPodName, podOrWorkloadMatcher } from '../../rank/cluster/names/workload-name.ts';
 import { recordsOfName } from '../../sources/incidents/stored-name.ts';
 import { knownPresent } from '../../sources/known-present.ts';
-import type { NamePrefix } from '../../sources/ledger/selection.ts';
 import type { Source } from '../../sources/source.ts';
 import type { CommandContext } from './command-context.ts';
 import { explainEnd, listEndsOfNode } from './explain-end.ts';
@@ -54,12 +53,9 @@ async function explainFrom(
       ? await recordsOfName(source, { name, since: search.since }, sourceContext(context))
       : source;
   if (pastSource !== undefined) {
-    const idle = await explainIfIdle(subject, pastSource, context);
-    const hasEnd = await explainEnd(name, { ...search, only: idle }, pastSource, context).then(
-      () => true,
-      falseIfNotFound,
-    );
-    if (idle || hasEnd) return;
+    const hasWeek = await explainIfIdle(subject, pastSource, context);
+    const hasEnd = await explainEnd(name, search, pastSource, context).then(() => true, falseIfNotFound);
+    if (hasWeek || hasEnd) return;
     if (source.kind === 'live' && (await explainIfPending('pod'))) return;
     if (!name.includes('/') && (await listEndsOfNode(name, search, pastSource, context))) return;
   }
@@ -71,12 +67,15 @@ async function explainIfIdle(
   { name, given, reading }: GoneSubject,
   source: Source,
   context: CommandContext,
-): Promise<NamePrefix | undefined> {
+): Promise<boolean> {
   // The first part of `jobs/report` can be a namespace, although it names a kind.
   const { namespace } = asPodName(name, given.namespace);
   const { kubernetes } = reading.loaded;
-  if (!includesAdvice(given) || namespace === undefined) return undefined;
-  return await explainIdleWorkload({ name, namespace, kubernetes }, source, context);
+  return (
+    includesAdvice(given) &&
+    namespace !== undefined &&
+    explainIdleWorkload({ name, namespace, kubernetes }, source, context)
+  );
 }
 
 function falseIfNotFound(error: unknown): false {

@@ -4,7 +4,6 @@ import { longestPrefix } from '../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { ownerMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { unmeasuredPods } from '../../sources/known-present.ts';
-import type { NamePrefix } from '../../sources/ledger/selection.ts';
 import { adviceExtras } from '../../sources/refresher/extra-list.ts';
 import { withoutOutdatedAdvice } from '../../sources/review/workload-templates.ts';
 import type { Loaded, Needs, Source } from '../../sources/source.ts';
@@ -24,12 +23,12 @@ interface NameInNamespace {
   readonly kubernetes: Loaded['kubernetes'];
 }
 
-/** Prints the history and the advice for each workload of this name that has no pods. Returns how their pods' names start, or undefined if there is none. */
+/** Prints the history and the advice for each workload of this name that has no pods. Returns false if there is none. */
 export async function explainIdleWorkload(
   { name, namespace, kubernetes }: NameInNamespace,
   source: Source,
   context: CommandContext,
-): Promise<NamePrefix | undefined> {
+): Promise<boolean> {
   const prefix = ownerNameOf(readWorkloadName(name).name).slice(0, longestPrefix);
   const needs: Needs = {
     needsWindow: true,
@@ -41,13 +40,13 @@ export async function explainIdleWorkload(
     source.kind === 'prometheus'
       ? { source, loaded: await load(source, context, needs) }
       : await loadOwnPrometheus(source, context, needs);
-  if (reading === undefined) return undefined;
+  if (reading === undefined) return false;
   const { snapshot, history } = reading.loaded;
   const isNamed = ownerMatcher(name);
   const found = snapshot.workloads.filter(
     ({ workload, replicas }) => replicas === 0 && isNamed({ namespace, workload }),
   );
-  if (found.length === 0) return undefined;
+  if (found.length === 0) return false;
   // The workload may have a pod that the snapshot lacks: a Pending pod has no node, and a new pod has no stats yet.
   const [pending] = await findPendingPods({ name, namespace, isOwner: true }, reading, context);
   const hasUnmeasuredPod = unmeasuredPods(kubernetes).some((pod) => pod.startsWith(`${namespace}/${prefix}`));
@@ -62,5 +61,5 @@ export async function explainIdleWorkload(
     if (read !== found[0]) context.terminal.write('\n');
     print(context.terminal, 'table', formats);
   }
-  return { namespace, prefix };
+  return true;
 }

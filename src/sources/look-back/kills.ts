@@ -1,17 +1,21 @@
 /** Finds the OOM kills of earlier weeks. Samples miss a burst, so only the limit at a kill shows how far the usage may have gone. */
 
+import { parseDurationMs } from '../../base/foundation/time.ts';
 import { oomKilledReason } from '../../base/kubelet/ending-cause.ts';
-import { labelMatcher, maxBy, overRange } from '../../base/prometheus/promql.ts';
+import { labelList, labelMatcher, maxBy, minBy, overRange } from '../../base/prometheus/promql.ts';
 import { containerFamilies } from '../../rank/inputs/incidents/hourly-kills.ts';
 import { killReasonSeries } from '../../rank/inputs/incidents/kill-queries.ts';
 import { labelNames, type QueryScope, series } from '../../rank/inputs/queries/scope.ts';
-import { ofContainer } from '../../rank/inputs/queries/source.ts';
+import { ofContainer, ofPod } from '../../rank/inputs/queries/source.ts';
 import {
   askNamedPeaks,
   type FoundPeaks,
   type NamesInNamespace,
   type PeaksQuestion,
 } from '../../rank/inputs/workloads/named-peaks.ts';
+
+/** A restart during a gap of the series is found if the gap is shorter than this. */
+const longestGap = '1d';
 
 /**
  * Calls `onFound` with the limit of each killed container, in the slots of its kills. Few series name a kill, so they are read
@@ -38,11 +42,17 @@ function reasonsQuery(scope: QueryScope, range: string): string {
     .join(' or ');
 }
 
-/** A pod keeps the reason of its last end, so a kill counts only in a range with a restart, or in which that reason is new. */
+/**
+ * A pod keeps the reason of its last end, so a kill counts only in a range with a restart, or in which that reason is new. Where
+ * the series of an older pod begin, as at the start of the store, the restarts so far are from an unknown time.
+ */
 function limitsQuery(scope: QueryScope, range: string): string {
   const by = labelNames(scope.labels.ksm, ofContainer);
   const during = (selector: string): string => maxBy(by, overRange(selector, range));
   const before = (selector: string): string => maxBy(by, `max_over_time(${selector}[1h] offset ${range})`);
+  const pod = labelNames(scope.labels.ksm, ofPod);
+  const createdAt = maxBy(pod, overRange(series(scope, 'kube_pod_created'), range));
+  const isOlder = `on (${labelList(pod)}) ${createdAt} < time() - ${(parseDurationMs(range) ?? 0) / 1000}`;
   const isOom = labelMatcher('reason', '=', oomKilledReason);
   return containerFamilies
     .map((family) => {
@@ -50,7 +60,9 @@ function limitsQuery(scope: QueryScope, range: string): string {
       const restarts = series(scope, `${family}_status_restarts_total`);
       const last = series(scope, `${family}_status_last_terminated_reason`, isOom);
       const current = series(scope, `${family}_status_terminated_reason`, isOom);
-      const restarted = `${during(last)} == 1 unless ${during(restarts)} == ${before(restarts)}`;
+      const earlier = maxBy(by, `last_over_time(${restarts}[${longestGap}] offset ${range})`);
+      const first = minBy(by, `min_over_time(${restarts}[${range}])`);
+      const restarted = `${during(last)} == 1 unless ${during(restarts)} == (${earlier} or ${first} and ${isOlder})`;
       const ended = `${during(current)} == 1 unless ${before(current)} == 1`;
       return `${during(limit)} and (${restarted} or ${ended})`;
     })

@@ -170,6 +170,9 @@ function* allSeries() {
   yield* storeOf({ labels: { store: 'month' }, pods: month });
   yield* storeOf({ labels: { store: 'unsampled' }, pods: unsampled });
   yield* storeOf({ labels: { store: 'ten' }, pods: [release('shop/web', 500)], from: 10 });
+  const killedAt = (days: number) => ({ containers: [{ ...endedBy('OOMKilled', days), ...raised }] });
+  const atStart = [release('crm/before', 0, killedAt(20)), release('crm/after', 0, killedAt(9.99))];
+  yield* storeOf({ labels: { store: 'kills at the start' }, pods: atStart, from: 10 });
   const surging = { labels: { store: 'later source' }, pods: [release('shop/web', surge(500, 2000, 19))] };
   for (const one of storeOf({ ...surging, from: 21, to: 10 })) if (one.labels.container) yield one;
   yield* storeOf({ ...surging, from: 10 });
@@ -397,6 +400,12 @@ describe("what a workload's own samples don't show", () => {
     expect(text).toMatch(/istio-proxy: \d+Mi, to be set/);
     const [, patched = least] = /memory: (\d+)Mi/.exec(text) ?? [];
     expect(Number(patched), text).toBeGreaterThanOrEqual(least);
+  });
+
+  test("a kill from before the store's first sample is not dated to that sample", async () => {
+    const { workloads } = await reviewOf('kills at the start');
+    const amounts = workloads.map((row) => [row.workload, inMi(row.recommendedRequestBytes)]);
+    expect(Object.fromEntries(amounts)).toEqual({ before: 800, after: 3072 });
   });
 
   test('the answer names the kill', async () => {

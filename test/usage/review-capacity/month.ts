@@ -78,7 +78,7 @@ export function* storeOf({
     );
     for (const one of seriesOf({ ...cluster, pods: restarted }, period))
       if (
-        /container_(resource_limits|status_(restarts_total|\w*terminated_reason))$/.test(
+        /(pod_created|container_(resource_limits|status_(restarts_total|\w*terminated_reason)))$/.test(
           one.labels.__name__ ?? '',
         )
       )

@@ -96,6 +96,7 @@ const pods = [
       : []),
     ended(pod, startMs + 40 * minuteMs, 'Completed'),
   ]),
+  ...job('on-the-hour', (pod, startMs) => ended(pod, startMs + 55 * minuteMs + 1000, 'Completed')),
   service('twice-an-hour', 30 * minuteMs),
   service('hourly', 65 * minuteMs),
   service('daily', dayMs),
@@ -142,6 +143,7 @@ test.each([
   ['without failed Jobs', 'deadline', abstentions.few_successes],
   ['without failed Jobs', 'unseen', abstentions.few_successes],
   ['without failed Jobs', 'retried', 768],
+  ['without failed Jobs', 'on-the-hour', 768],
 ])('in a store that is %s, %s gets: %s', (store, name, want) => {
   const row = reviews.get(store)?.workloads.find(({ workload }) => workload === name);
   expect(row?.noRecommendation ?? (row?.recommendedRequestBytes ?? 0) / mi(1)).toBe(want);

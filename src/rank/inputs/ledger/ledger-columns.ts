@@ -1,6 +1,7 @@
 /**
  * Additional hourly values that the ledger keeps for each template (see ledger/ledger.ts). Each is the highest among its pods.
  */
+import { formatDuration, minuteMs, parseDurationMs } from '../../../base/foundation/time.ts';
 import { groupBy, labelList, maxBy, overRange, sumBy, withLabel } from '../../../base/prometheus/promql.ts';
 import { allOfObjects } from '../facts/catalogue.ts';
 import type { HourlyQuery } from '../queries/hours.ts';
@@ -89,7 +90,10 @@ export const ledgerColumns = {
     text(scope, range) {
       const { cluster, namespace, pod } = scope.labels.ksm;
       const by = [cluster, namespace, pod];
-      const succeeded = `stddev_over_time(${series(scope, 'kube_pod_status_phase', 'phase="Succeeded"')}[${range}]) > 0`;
+      const phase = series(scope, 'kube_pod_status_phase', 'phase="Succeeded"');
+      // The phase may have changed just before the range's first sample, so the one before that counts too.
+      const longer = formatDuration((parseDurationMs(range) ?? 0) + 5 * minuteMs);
+      const succeeded = `stddev_over_time(${phase}[${longer}]) > 0`;
       const signs = ['kube_job_failed', allOfObjects].map((metric) =>
         groupBy([cluster], series(widen(scope, 'namespace', 'pod'), metric)),
       );

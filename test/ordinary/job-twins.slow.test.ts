@@ -122,16 +122,18 @@ test('neither twin gets advice if the backend warns about its answers', async ()
   expect(unwrapped(await run('jobs/oversized-resting'))).toContain('its series are incomplete');
 });
 
-test("a resting job's last kill is searched only among its own pods", async () => {
+test("a resting job's last kill is searched in its namespace, whatever its runs are named", async () => {
   const proxy = await startHoldingProxy(store.url);
   onTestFinished(() => proxy.stop());
   const session = startSession({ nowMs, columns: 240 });
   onTestFinished(session.end);
   const { stdout } = await session.run('jobs/killed-resting', `--prometheus.url=${proxy.url}`);
   expect(stdout).toMatch(/It has no pod now.*OOM-KILLED: jobs\/killed-resting, container app, 2 times/s);
-  const ofHalfDays = proxy.queries.filter(({ query }) => /_reason\{.*\[\d{5,}s/.test(query));
-  expect(ofHalfDays.length).toBeGreaterThan(0);
-  expect(ofHalfDays.filter(({ query }) => !query.includes('killed-resting'))).toEqual([]);
+  const ofAnyName = proxy.queries
+    .map(({ query }) => query)
+    .filter((query) => /_reason\{.*\[\d{5,}s/.test(query) && !query.includes('killed-resting'));
+  // One query is for evictions, and one for kills.
+  expect(ofAnyName).toEqual(Array(2).fill(expect.stringContaining('namespace="jobs"')));
 });
 
 function cronJob(name: string, request: string) {

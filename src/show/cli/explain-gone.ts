@@ -54,7 +54,13 @@ async function explainFrom(
       : source;
   if (pastSource !== undefined) {
     const hasWeek = await explainIfIdle(subject, pastSource, context);
-    const hasEnd = await explainEnd(name, search, pastSource, context).then(() => true, falseIfNotFound);
+    // The whole namespace is searched, because a CronJob's manual run can have any name.
+    const { namespace } = asPodName(name, given.namespace);
+    const only = hasWeek && namespace !== undefined ? { namespace, prefix: '' } : undefined;
+    const hasEnd = await explainEnd(name, { ...search, only }, pastSource, context).then(
+      () => true,
+      falseIfNotFound,
+    );
     if (hasWeek || hasEnd) return;
     if (source.kind === 'live' && (await explainIfPending('pod'))) return;
     if (!name.includes('/') && (await listEndsOfNode(name, search, pastSource, context))) return;

@@ -23,7 +23,7 @@ interface KillSearch extends SearchRange, NarrowedSearch {
 
 const questionOf = (
   { client, scope }: Backend,
-  { sinceMs, nowMs, namespace, only }: KillSearch,
+  { sinceMs, nowMs, only, namespace = only?.namespace }: KillSearch,
 ): KillQuestion => ({
   client,
   scope,
@@ -36,7 +36,7 @@ const questionOf = (
 /** Returns the kills, newest first, without examining their cause. @throws PrometheusError */
 export async function findScrapedKills(backend: Backend, search: KillSearch): Promise<ScrapedKill[]> {
   const question = questionOf(backend, search);
-  const findNodes = search.namespace === undefined ? createKillNodeFinder(backend) : undefined;
+  const findNodes = question.namespaces === undefined ? createKillNodeFinder(backend) : undefined;
   const kills = killsInSteps((await findKills({ ...question, findNodes })).steps);
   if (kills.length === 0) return kills;
   const keys = backend.scope.labels.ksm;

@@ -15,6 +15,7 @@ import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { Namesake } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ScopedReview } from './choice.ts';
 import type { Decision } from './decision.ts';
+import { type IdleCluster, idleClusterText, loweredParts } from './idle-clusters.ts';
 import { busierNamesake, namesakeKey, namesakeOf, needOf, ownParts, runSameAmounts } from './namesakes.ts';
 import { isSmall, patchWith, type ReviewPatch } from './patch-plan.ts';
 import { planOf, type SettledChange } from './plan.ts';
@@ -29,6 +30,8 @@ export interface Fleet {
   readonly compared?: Review | undefined;
   /** The clusters that ran a workload of this name, but could not be reviewed. */
   readonly unreadOf?: ((workload: WorkloadKey) => readonly string[]) | undefined;
+  /** The running clusters that had a workload of this name, but whose review lacks it. */
+  readonly idleOf?: ((workload: WorkloadKey) => readonly IdleCluster[]) | undefined;
 }
 
 /** The workloads that take their amounts from one file, each in another cluster. */
@@ -110,7 +113,7 @@ export function planFleet(fleet: Fleet, shared: readonly Sharers[]): FleetPlan {
   const dependsOnOthers = ({ members, bystanders = [], unmeasured = [], refusal }: Sharers): boolean =>
     refusal !== undefined ||
     members.length + bystanders.length + unmeasured.length > 1 ||
-    members.some(({ workload }) => fleet.unreadOf?.(workload).length);
+    members.some(({ workload }) => fleet.unreadOf?.(workload).length || fleet.idleOf?.(workload).length);
   const groups = [...shared.map(withoutOwnerless), ...alone].filter(
     (group) => group.members.some(isWanted) && dependsOnOthers(group),
   );
@@ -231,6 +234,9 @@ function jointChange(group: Sharers, chosen: ReadonlySet<WorkloadReview>, fleet:
     return `it also ran in ${enumerate([...new Set(unread)].map((name) => name || '(unnamed)'))}, where its need is unknown`;
   if (unmeasured.length > 0 && changes.some(lowersAnything))
     return `review.environment gives the same file to ${enumerate(unmeasured)}, whose need is unknown`;
+  const idle = members.flatMap(({ workload }) => fleet.idleOf?.(workload) ?? []);
+  const [starved] = changes.flatMap((change) => idleClusterText(change, idle) ?? []);
+  if (starved !== undefined) return starved;
   const isWorthwhile = ({ review, own, requestBytes, newRequestBytes }: ReviewPatch): boolean =>
     own.length > 0 &&
     chosen.has(review) &&
@@ -247,18 +253,6 @@ function jointChange(group: Sharers, chosen: ReadonlySet<WorkloadReview>, fleet:
 
 function lowersAnything(change: ReviewPatch): boolean {
   return loweredParts(change).length > 0;
-}
-
-/** The containers that get a lower request or limit. */
-export function loweredParts({ own }: ReviewPatch): readonly ContainerSizing[] {
-  return own.filter(
-    ({
-      requestBytes = 0,
-      recommendedRequestBytes = requestBytes,
-      limitBytes = 0,
-      recommendedLimitBytes = limitBytes,
-    }) => recommendedRequestBytes < requestBytes || recommendedLimitBytes < limitBytes,
-  );
 }
 
 /** The change that gives each container of a member the highest of these needs. */

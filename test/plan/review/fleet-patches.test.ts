@@ -73,3 +73,25 @@ it('a cluster that could not be reviewed stops a cut, but no raise', () => {
   expect(withUnread(200).text).toContain('it also ran in eu, where its need is unknown');
   expect(withUnread(1500).resources).toEqual(requests('1725Mi'));
 });
+
+describe('a running cluster whose review lacks the workload', () => {
+  const withIdle = (clusters: Parameters<typeof sampleFleet>[0], container: string, peak: number) =>
+    patchesOf({
+      ...sampleFleet(clusters),
+      idleOf: () => [{ cluster: 'eu', peaks: new Map([[container, peak * 2 ** 20]]) }],
+    });
+  const us = { request: 4096, peak: 200 };
+
+  it.each(['app', 'an-earlier-name'])('stops a cut below the peak of its container %s', (container) => {
+    const { resources, text } = withIdle({ us }, container, 800);
+    expect(resources).toEqual([]);
+    expect(text).toContain('it needed 800Mi in eu, which may run it again');
+  });
+
+  it('stops no cut that covers its peak, also if only the joint amount does', () => {
+    expect(withIdle({ us }, 'app', 210).resources).toEqual(requests('230Mi'));
+    expect(withIdle({ us, asia: { request: 4096, peak: 1500 } }, 'app', 800).resources).toEqual(
+      requests('1725Mi'),
+    );
+  });
+});

@@ -290,7 +290,8 @@ describe.skipIf(missing)(`review --patch${missing}`, () => {
         (await review(selector, ...flags, '--window.duration=30h', '--patch')).stdout;
       const held = await patchOf('fleet="paused"');
       expect(memoryIn(held)).toBeNaN();
-      expect(held).toContain('it also ran in prod-eu, where its need is unknown');
+      expect(held).toContain('it needed 850Mi in prod-eu, which may run it again');
+      expect(memoryIn((await review('fleet="paused"', ...flags, '--patch')).stdout)).toBeNaN();
       expect(memoryIn(await patchOf('fleet="paused-small"'))).toBeLessThan(300);
       expect(memoryIn(await patchOf('fleet="paused",cluster!="prod-eu"'))).toBeLessThan(300);
     },

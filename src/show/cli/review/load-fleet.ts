@@ -13,7 +13,7 @@ import { sourceOfClusters } from '../../../sources/review/other-source.ts';
 import type { ReviewReading } from '../../../sources/review/review.ts';
 import type { PrometheusSource, Source } from '../../../sources/source.ts';
 import { UnusableInputsError } from '../../../sources/unusable-inputs.ts';
-import { findEarlierNeeds } from '../../../sources/workloads/earlier-needs.ts';
+import { findIdleClusters } from '../../../sources/workloads/idle-clusters.ts';
 import { findOtherClusters } from '../../../sources/workloads/other-clusters.ts';
 import type { CommandContext } from '../command-context.ts';
 import { loadReview } from '../load-review.ts';
@@ -44,7 +44,6 @@ export async function loadFleet(
   return await withBackend(source, context, async (backend): Promise<Fleet> => {
     const search = { selector, measured, snapshot };
     const othersOf = await findOtherClusters({ ...search, workloads }, backend);
-    const earlierOf = await findEarlierNeeds({ ...search, changes, othersOf }, backend);
     const others = [...new Set(workloads.flatMap(({ workload }) => othersOf(workload)))].sort(compareText);
     const reading =
       others.length > 0 && selector.isNarrowed
@@ -55,10 +54,8 @@ export async function loadFleet(
       chosen,
       cluster,
       compared: reading && reviewOthers(reading),
-      unreadOf: (workload) => [
-        ...othersOf(workload).filter((name) => !read.includes(name)),
-        ...earlierOf(workload),
-      ],
+      unreadOf: (workload) => othersOf(workload).filter((name) => !read.includes(name)),
+      idleOf: await findIdleClusters({ ...search, changes, compared: reading?.snapshot }, backend),
     };
   });
 }

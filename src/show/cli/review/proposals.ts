@@ -85,7 +85,7 @@ export async function propose(request: ProposalRequest, programs: Programs): Pro
     { running: own, chosen: fleet.chosen.workloads },
     tools,
   );
-  let plan = planFleet({ ...fleet, unreadOf: undefined }, []);
+  let plan = planFleet({ ...fleet, unreadOf: undefined, idleOf: undefined }, []);
   let changes = editsOf(plan);
   const needs = all.map((one) =>
     running(one, compared.has(one) ? needOf(decisionIn(fleet, one)) : changes.get(one)),

@@ -19,7 +19,7 @@ import {
 } from '../../../rank/ranking/window-coverage.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
-import { findEarlierNeeds } from '../../../sources/workloads/earlier-needs.ts';
+import { findIdleClusters } from '../../../sources/workloads/idle-clusters.ts';
 import { findOtherClusters, selectionOf } from '../../../sources/workloads/other-clusters.ts';
 import { reviewPatches } from '../../report/patch.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
@@ -134,12 +134,14 @@ async function patchesOf(chosen: ScopedReview, snapshot: Snapshot, backend: Back
   if (selector === undefined || measured.length === 0) return reviewPatches(chosen, { cluster });
   const changes = planPatchSet(chosen).accepted;
   const search = { selector, measured, snapshot };
-  const othersOf = await findOtherClusters(
+  const unreadOf = await findOtherClusters(
     { ...search, workloads: changes.map(({ review }) => review) },
     backend,
   );
-  const earlierOf = await findEarlierNeeds({ ...search, changes, othersOf }, backend);
-  return reviewPatches(chosen, { cluster, unreadOf: (one) => [...othersOf(one), ...earlierOf(one)] });
+  // A cluster that can't be reviewed holds the cut back anyway.
+  const open = changes.filter(({ review }) => unreadOf(review.workload).length === 0);
+  const idleOf = await findIdleClusters({ ...search, changes: open }, backend);
+  return reviewPatches(chosen, { cluster, unreadOf, idleOf });
 }
 
 /** A saved file looks complete, and patches without their data would read as "nothing to change". */

@@ -8,7 +8,7 @@ export interface KeptOpen<Resource> {
   open(key: string, withResource: WithResource<Resource>): Promise<Resource>;
   /** Closes all resources. They are opened again when they are needed. */
   reset(): Promise<void>;
-  /** Closes them for good. A reader that outlives a failure could otherwise open one that nobody closes. */
+  /** Closes them for good. A reader that outlives a failure could otherwise leave one open. */
   close(): Promise<void>;
 }
 

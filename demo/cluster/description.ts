@@ -12,7 +12,7 @@ export type ContainerRole = 'main' | 'init' | 'sidecar';
 
 export interface Restart {
   readonly atMs: number;
-  readonly reason: 'OOMKilled' | 'Error';
+  readonly reason: 'OOMKilled' | 'Error' | 'Completed';
 }
 
 export interface DemoContainer {

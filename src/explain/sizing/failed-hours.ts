@@ -1,4 +1,4 @@
-/** A run that failed may not have reached its real work, so its hours don't show that a job needs less than it requests. */
+/** A run that failed or hung may not have reached its real work, so its hours don't show that a job needs less than it requests. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
 import { type ColumnName, successOutcome } from '../../rank/inputs/ledger/ledger-columns.ts';
@@ -10,8 +10,8 @@ import { countRunDays, isEnoughForCut } from './hourly-peaks.ts';
 const longRunHours = 12;
 
 /**
- * Whether enough hours are left for a lower request without those of failed runs. An hour in which another pod succeeded counts.
- * If failed Jobs would not be seen, a run must have been seen to succeed.
+ * Whether the hours of successful runs are enough for a lower request. A Job must have been seen to succeed, because one that
+ * hangs may be deleted without ever failing. Other pods, such as Spark's executors, never succeed, so they only must not fail.
  * @param peaks the hourly peaks that count for the workload's peak.
  */
 export function hasEnoughSuccesses(
@@ -24,19 +24,24 @@ export function hasEnoughSuccesses(
     templates.map(({ columns }) => listHours(columns.get(name), window)).reduce(higherHours);
   const isOfJobs = templates.some(({ spec }) => ['Job', 'CronJob'].includes(spec.creator.kind));
   const [ages, outcomes] = [column('age'), column('outcomes')];
-  if (isOfJobs && outcomes.every(Number.isNaN)) return false;
-  const others = peaks.slice();
-  for (const [hour, failure] of column('failures').entries()) {
-    if (Number.isNaN(failure)) continue;
-    // A failure just before the full hour is reported in the next one.
+  const worked = isOfJobs ? peaks.map(() => Number.NaN) : peaks.slice();
+  for (const [hour, end] of (isOfJobs ? outcomes : column('failures')).entries()) {
+    if (!(end > 0)) continue;
+    // An end just before the full hour is reported in the next one.
     const last = Number.isNaN(peaks[hour]) ? hour - 1 : hour;
     const first = firstHourOfRun(ages, last);
-    if (!isOfJobs && last - first >= longRunHours) continue;
-    for (let i = first; i <= last; i++) if (outcomes[i] !== successOutcome) others[i] = Number.NaN;
+    for (let i = first; i <= last; i++) {
+      if (isOfJobs) worked[i] = peaks[i] ?? Number.NaN;
+      else if (last - first < longRunHours && outcomes[i] !== successOutcome) worked[i] = Number.NaN;
+    }
   }
-  const observedHours = others.filter((bytes) => bytes >= 0).length;
-  const hasFailures = observedHours < peaks.filter((bytes) => bytes >= 0).length;
-  return !hasFailures || isEnoughForCut({ observedHours, runDays: countRunDays(others) });
+  // If all runs together are too few, `cut-proof.ts` says that it is too early.
+  return isEnough(worked) || (worked.some((bytes) => bytes >= 0) && !isEnough(peaks));
+}
+
+function isEnough(peaks: readonly number[]): boolean {
+  const observedHours = peaks.filter((bytes) => bytes >= 0).length;
+  return isEnoughForCut({ observedHours, runDays: countRunDays(peaks) });
 }
 
 /** Ages are exact only up to `minAgeHours`, so a longer run is followed back to an hour in which it was younger. */

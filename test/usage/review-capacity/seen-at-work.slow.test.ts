@@ -23,12 +23,18 @@ const lastHourMs = Math.floor(nowMs / hourMs - 7) * hourMs;
 const containers = [{ request: gi(4), limit: gi(6), usage: mi(500) }];
 const added: WrittenSeries[] = [];
 
-function add(metric: string, labels: Record<string, string>, fromMs: number, minutes: number) {
+function add(
+  metric: string,
+  labels: Record<string, string>,
+  fromMs: number,
+  minutes: number,
+  valueAt = (_timeMs: number) => 1,
+) {
   const timesMs = Array.from({ length: minutes / 4 }, (_, i) => fromMs + 4 * i * minuteMs);
   added.push({
     labels: { __name__: metric, namespace: 'work', ...labels },
     timesMs,
-    values: timesMs.map(() => 1),
+    values: timesMs.map(valueAt),
   });
 }
 
@@ -64,10 +70,34 @@ const vanishes =
     return { ...pod, deletedMs };
   };
 
-function service(name: string, restartEveryMs: number): PodSpec {
+/** The pod is deleted at once, and the Job stays. */
+function jobSucceeds(pod: PodSpec, startMs: number): PodSpec {
+  const deletedMs = startMs + 40 * minuteMs;
+  const labels = { job_name: pod.owner?.name ?? '' };
+  add('kube_job_status_succeeded', labels, startMs, 120, (timeMs) => Number(timeMs > deletedMs));
+  return { ...pod, deletedMs };
+}
+
+/** The Job is deleted at once too, so only its CronJob shows how it ended. */
+function cronJobSucceeds(pod: PodSpec, startMs: number): PodSpec {
+  const deletedMs = startMs + 40 * minuteMs;
+  const labels = { cronjob: pod.workload?.name ?? '', run: String(startMs) };
+  add('kube_cronjob_status_last_successful_time', labels, deletedMs, 6 * 60, () => deletedMs / 1000);
+  return { ...pod, deletedMs };
+}
+
+/** With `concurrencyPolicy: Replace`, a run that hangs is deleted by the next one, and never fails. */
+function hangs(pod: PodSpec, startMs: number): PodSpec {
+  const labels = { cronjob: pod.workload?.name ?? '', run: String(startMs) };
+  add('kube_cronjob_status_last_successful_time', labels, startMs, 6 * 60, () => (nowMs - 9 * dayMs) / 1000);
+  add('kube_job_status_succeeded', { job_name: pod.owner?.name ?? '' }, startMs, 6 * 60, () => 0);
+  return { ...pod, deletedMs: startMs + dayMs };
+}
+
+function service(name: string, restartEveryMs: number, reason: 'Error' | 'Completed' = 'Error'): PodSpec {
   const restarts = Array.from({ length: Math.floor((4 * dayMs) / restartEveryMs) }, (_, i) => ({
     atMs: nowMs - 4 * dayMs + (i + 0.5) * restartEveryMs,
-    reason: 'Error' as const,
+    reason,
   }));
   const owner = { kind: 'StatefulSet', name };
   return {
@@ -90,6 +120,12 @@ const broker = {
 const pods = [
   ...job('deadline', vanishes('kube_job_failed', { condition: 'true' })),
   ...job('unseen', vanishes()),
+  ...job('replaced', hangs),
+  ...job('succeeded-once', (pod, startMs, day) =>
+    day === 6 ? ended(pod, startMs + 40 * minuteMs, 'Completed') : hangs(pod, startMs),
+  ),
+  ...job('pod-deleted', jobSucceeds),
+  ...job('job-deleted', cronJobSucceeds),
   ...job('retried', (pod, startMs, day) => [
     ...(day === 4
       ? [ended({ ...pod, name: `${pod.owner?.name}-z9z9z` }, startMs + 8 * minuteMs, 'Error')]
@@ -100,63 +136,51 @@ const pods = [
   service('twice-an-hour', 30 * minuteMs),
   service('hourly', 65 * minuteMs),
   service('daily', dayMs),
+  service('time-limit', hourMs, 'Completed'),
+  service('exits-at-once', 5 * minuteMs, 'Completed'),
   ended(broker, nowMs - 3 * hourMs, 'Error'),
   { ...broker, incarnation: 'next', createdMs: nowMs - 3 * hourMs + 10 * minuteMs },
 ];
 
 let prometheus: TestPrometheus;
-const reviews = new Map<string, ReviewJson>();
+let review: ReviewJson;
 
 beforeAll(async () => {
-  const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: gi(128) }], pods });
-  const all = [
+  const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: gi(256) }], pods });
+  add('kube_lease_renew_time', {}, nowMs - 7 * dayMs, 7 * 24 * 60);
+  prometheus = await startPrometheusWith([
     ...seriesOf(cluster, { startMs: nowMs - 7 * dayMs, endMs: nowMs, usageStepMs: 4 * minuteMs }),
     ...added,
-  ];
-  add('kube_lease_renew_time', {}, nowMs - 7 * dayMs, 7 * 24 * 60);
-  const stores = {
-    complete: [...all, ...added.slice(-1)],
-    'without failed Jobs': all.filter(
-      ({ labels }) => !['kube_job_failed', 'kube_lease_renew_time'].includes(labels.__name__ ?? ''),
-    ),
-  };
-  prometheus = await startPrometheusWith(
-    Object.entries(stores).flatMap(([store, series]) =>
-      series.map((one) => ({ ...one, labels: { ...one.labels, store } })),
-    ),
-  );
-  for (const store of Object.keys(stores)) {
-    const flags = [`--prometheus.url=${prometheus.url}`, `--prometheus.selector=store="${store}"`];
-    reviews.set(store, JSON.parse(await commandOutput(nowMs, ['review', '-o', 'json', ...flags])));
-  }
+  ]);
+  const args = ['review', '-o', 'json', `--prometheus.url=${prometheus.url}`];
+  review = JSON.parse(await commandOutput(nowMs, args));
 });
 afterAll(() => prometheus?.stop());
 
 test.each([
-  ['complete', 'deadline', abstentions.few_successes],
-  ['complete', 'unseen', 768],
-  ['complete', 'retried', 768],
-  ['complete', 'twice-an-hour', abstentions.crashing],
-  ['complete', 'hourly', abstentions.crashing],
-  ['complete', 'daily', 576],
-  ['complete', 'kafka', 576],
-  ['without failed Jobs', 'deadline', abstentions.few_successes],
-  ['without failed Jobs', 'unseen', abstentions.few_successes],
-  ['without failed Jobs', 'retried', 768],
-  ['without failed Jobs', 'on-the-hour', 768],
-])('in a store that is %s, %s gets: %s', (store, name, want) => {
-  const row = reviews.get(store)?.workloads.find(({ workload }) => workload === name);
+  ['deadline', abstentions.few_successes],
+  ['unseen', abstentions.few_successes],
+  ['replaced', abstentions.few_successes],
+  ['succeeded-once', abstentions.few_successes],
+  ['pod-deleted', 768],
+  ['job-deleted', 768],
+  ['retried', 768],
+  ['on-the-hour', 768],
+  ['twice-an-hour', abstentions.crashing],
+  ['hourly', abstentions.crashing],
+  ['daily', 576],
+  ['time-limit', 576],
+  ['exits-at-once', abstentions.crashing],
+  ['kafka', 576],
+])('%s gets: %s', (name, want) => {
+  const row = review.workloads.find(({ workload }) => workload === name);
   expect(row?.noRecommendation ?? (row?.recommendedRequestBytes ?? 0) / mi(1)).toBe(want);
 });
 
 test('the service reads again how the Jobs in a window file of version 0.17 ended', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-'));
   const file = join(folder.path, 'window');
-  const flags = {
-    'prometheus.url': prometheus.url,
-    'prometheus.selector': 'store="complete"',
-    'window.file': file,
-  };
+  const flags = { 'prometheus.url': prometheus.url, 'window.file': file };
   await (await startService(prometheus.url, nowMs, flags)).refresher.ledger.save();
   const config = loadConfig({ flags, environment: {} });
   const origin = windowOrigin(config);

@@ -3,7 +3,7 @@
  */
 import { formatDuration, minuteMs, parseDurationMs } from '../../../base/foundation/time.ts';
 import { groupBy, labelList, maxBy, overRange, sumBy, withLabel } from '../../../base/prometheus/promql.ts';
-import { allOfObjects } from '../facts/catalogue.ts';
+import { killReasonMetric, restartsMetric } from '../facts/catalogue.ts';
 import type { HourlyQuery } from '../queries/hours.ts';
 import { labelNames, type QueryScope, series, widen } from '../queries/scope.ts';
 import { ofContainer } from '../queries/source.ts';
@@ -19,6 +19,11 @@ export interface LedgerColumn extends Omit<HourlyQuery, 'id'> {
 /** A pod is in a crash loop if it restarts this often within `crashRange`, which is nearly once an hour. */
 const crashRestarts = 3;
 const crashRange = '4h';
+/**
+ * A container that ends with `Completed`, such as a worker with a time limit, may restart this often. That is every ten minutes:
+ * after a shorter run, the kubelet too reports CrashLoopBackOff.
+ */
+const normalRestarts = 24;
 
 /** The value of the column `outcomes` for a success. */
 export const successOutcome = 1;
@@ -28,20 +33,24 @@ function newly(selector: string, range: string, by: readonly (string | undefined
   return `${maxBy(by, `max_over_time(${selector}[${range}]) > 0`)} unless ${maxBy(by, `${selector} offset ${range} > 0`)}`;
 }
 
-/** The pods that Jobs had in the last hour, or just before, because a Job's status may follow only after its pod is gone. */
-function podsOfJobs(scope: QueryScope): string {
+/** The pods of the Jobs that succeeded within the range. A Job may outlast its pod, and a CronJob its Job. */
+function podsOfSucceededJobs(scope: QueryScope, rangeMs: number): string {
   const { cluster, namespace, pod } = scope.labels.ksm;
-  const pods = overRange(series(scope, 'kube_pod_info', 'created_by_kind="Job"'), '70m');
-  return groupBy([cluster, namespace, pod, 'created_by_name'], pods);
+  const [wide, range] = [widen(scope, 'pod'), formatDuration(rangeMs)];
+  const copied = (query: string, from: string, to: string): string =>
+    `label_replace(${query}, "${to}", "$1", "${from}", "(.*)")`;
+  const on = (label: string): string => `and on (${labelList([cluster, namespace, label])})`;
+  const lastSuccess = `max_over_time(${series(wide, 'kube_cronjob_status_last_successful_time')}[${range}])`;
+  const cronJobs = copied(`${lastSuccess} > time() - ${rangeMs / 1000}`, 'cronjob', 'owner_name');
+  const owned = overRange(series(wide, 'kube_job_owner', 'owner_kind="CronJob"'), range);
+  const jobs = `${changed(series(wide, 'kube_job_status_succeeded'), range)} or (${owned} ${on('owner_name')} ${cronJobs})`;
+  const named = copied(groupBy([cluster, namespace, 'job_name'], jobs), 'job_name', 'created_by_name');
+  const pods = overRange(series(scope, 'kube_pod_info', 'created_by_kind="Job"'), range);
+  return `(${groupBy([cluster, namespace, pod, 'created_by_name'], pods)} ${on('created_by_name')} ${named})`;
 }
 
-/** The pods of the Jobs that failed within the range. */
-function podsOfFailedJobs(scope: QueryScope, range: string): string {
-  const { cluster, namespace } = scope.labels.ksm;
-  const failed = series(widen(scope, 'pod'), 'kube_job_failed', 'condition="true"');
-  const named = `label_replace(${newly(failed, range, [cluster, namespace, 'job_name'])}, "created_by_name", "$1", "job_name", "(.*)")`;
-  return `(${podsOfJobs(scope)} and on (${labelList([cluster, namespace, 'created_by_name'])}) ${named})`;
-}
+/** The series whose value changed. Unlike with `newly`, a gap in the store can't make an old success look new. */
+const changed = (selector: string, range: string): string => `stddev_over_time(${selector}[${range}]) > 0`;
 
 const endedFor = (scope: QueryScope, reason: string): string =>
   series(scope, 'kube_pod_container_status_terminated_reason', reason);
@@ -51,7 +60,7 @@ export const storedClasses = ['BestEffort', 'Burstable', 'Guaranteed'] as const;
 
 /** Each query has one series per pod. */
 export const ledgerColumns = {
-  /** The number of recent restarts. Only hours with a crash loop have a value. */
+  /** Only hours with a crash loop have a value, which is above 0. */
   restarts: {
     exporter: 'ksm',
     // Averages of five minutes still show a crash loop.
@@ -59,18 +68,20 @@ export const ledgerColumns = {
     text(scope) {
       const keys = scope.labels.ksm;
       const counters = (filter: string): string =>
-        maxBy(
-          labelNames(keys, ofContainer),
-          `${series(scope, 'kube_pod_container_status_restarts_total')} ${filter}`,
-        );
+        maxBy(labelNames(keys, ofContainer), `${series(scope, restartsMetric)} ${filter}`);
       // Most counters are 0. The filters drop them before the costly aggregation.
       const now = counters(`>= ${crashRestarts}`);
       const before = withLabel('before', 'true', `-${counters(`offset ${crashRange} > 0`)}`);
-      const increase = sumBy(labelNames(keys, ofContainer), `${now} or ${before}`);
+      const completed = groupBy(
+        labelNames(keys, ofContainer),
+        `${series(scope, killReasonMetric, 'reason="Completed"')} > 0`,
+      );
+      const allowed = withLabel('allowed', 'true', `${crashRestarts - 1 - normalRestarts} * ${completed}`);
+      const increase = sumBy(labelNames(keys, ofContainer), `${now} or ${before} or ${allowed}`);
       return maxBy([keys.cluster, keys.namespace, keys.pod], `${increase} >= ${crashRestarts}`);
     },
   },
-  /** 1 in the hour in which a pod's Job failed, or a container ended with an error and has not completed since. */
+  /** 1 in the hour in which a container ended with an error and has not completed since. */
   failures: {
     exporter: 'ksm',
     isAboutRuns: true,
@@ -79,26 +90,20 @@ export const ledgerColumns = {
       const by = labelNames(keys, ofContainer);
       const completed = maxBy(by, `${endedFor(scope, 'reason="Completed"')} > 0`);
       const containers = `${newly(endedFor(scope, 'reason!="Completed"'), range, by)} unless ${completed}`;
-      const jobs = podsOfFailedJobs(scope, range);
-      return maxBy([keys.cluster, keys.namespace, keys.pod], `(${containers}) or ${jobs}`);
+      return maxBy([keys.cluster, keys.namespace, keys.pod], containers);
     },
   },
-  /** `successOutcome` in the hour in which a pod reached the phase Succeeded. Else 0 for a Job's pod, if a failed Job would be seen. */
+  /** `successOutcome` in the hour in which a pod or its Job succeeded. */
   outcomes: {
     exporter: 'ksm',
     isAboutRuns: true,
     text(scope, range) {
       const { cluster, namespace, pod } = scope.labels.ksm;
-      const by = [cluster, namespace, pod];
       const phase = series(scope, 'kube_pod_status_phase', 'phase="Succeeded"');
-      // The phase may have changed just before the range's first sample, so the one before that counts too.
-      const longer = formatDuration((parseDurationMs(range) ?? 0) + 5 * minuteMs);
-      const succeeded = `stddev_over_time(${phase}[${longer}]) > 0`;
-      const signs = ['kube_job_failed', allOfObjects].map((metric) =>
-        groupBy([cluster], series(widen(scope, 'namespace', 'pod'), metric)),
-      );
-      const watched = `${podsOfJobs(scope)} and on (${labelList([cluster])}) (${signs.join(' or ')})`;
-      return `${groupBy(by, succeeded)} or 0 * ${groupBy(by, watched)}`;
+      // The change may have come just before the range's first sample, so the one before that counts too.
+      const longerMs = (parseDurationMs(range) ?? 0) + 5 * minuteMs;
+      const pods = `${changed(phase, formatDuration(longerMs))} or ${podsOfSucceededJobs(scope, longerMs)}`;
+      return groupBy([cluster, namespace, pod], pods);
     },
   },
   /** The number of usage samples in the pod's whole run. */

@@ -57,6 +57,7 @@ export function resourceRows(
   kind: 'main' | 'init',
   pick: (container: DemoContainer) => Resources,
 ): readonly Row[] {
+  const onNode = kind === 'main' && { node: pod.node ?? '' };
   return containersOf(pod, kind).flatMap((container) => {
     const { memoryBytes, cpuCores } = pick(container);
     const row = (resource: string, unit: string, value: number | undefined): readonly Row[] =>
@@ -64,7 +65,7 @@ export function resourceRows(
         ? []
         : [
             {
-              labels: { container: container.name, node: pod.node ?? '', resource, unit },
+              labels: { container: container.name, ...onNode, resource, unit },
               valueAt: () => value,
             },
           ];

@@ -9,7 +9,7 @@ import type { ScrapeTarget } from './scrape-target.ts';
 type Simple = Pick<ExposedSeries, 'metric' | 'labels' | 'valueAt'> &
   Partial<Pick<ExposedSeries, 'history' | 'fromMs' | 'untilMs'>>;
 
-/** Series of kube-state-metrics 2.20 about everything except pods: nodes, namespaces, owners and autoscalers. */
+/** Series of kube-state-metrics 2.21 about everything except pods: nodes, namespaces, owners and autoscalers. */
 export function* objectStateSeries(cluster: DemoCluster, target: ScrapeTarget): Generator<ExposedSeries> {
   const complete = (series: Simple): ExposedSeries => ({
     ...always,

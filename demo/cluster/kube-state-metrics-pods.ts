@@ -21,7 +21,7 @@ interface Family {
 }
 
 /**
- * The pod families of kube-state-metrics 2.20 that the project or its dashboards read, with all their labels
+ * The pod families of kube-state-metrics 2.21 that the project or its dashboards read, with all their labels
  * (kubernetes/kube-state-metrics `internal/store/pod.go`). Prometheus doesn't store labels with an empty value.
  */
 const families: readonly Family[] = [

@@ -1,16 +1,23 @@
 /**
  * Healthy clusters, each with nodes to spare. `shop/api` needs a raise, and shares a quota with the job `shop/etl`. That job,
- * `front/web`, `logs/agent` and `kafka/brokers` request too much. `store/cart` and `data/batch` are sized right.
+ * `front/web`, `logs/agent` and `kafka/brokers` request too much. `store/cart` and `data/batch` are sized right, and the
+ * first has a native sidecar.
  */
 
 import { always, type Life, type Pod, type World, weekHours, withPods } from './world.ts';
 
-type Size = Pick<Pod, 'workload' | 'kind' | 'request' | 'usage'>;
+type Size = Pick<Pod, 'workload' | 'kind' | 'request' | 'usage' | 'sidecar'>;
 
 export const api: Size = { workload: 'shop/api', kind: 'Deployment', request: 1024, usage: 1300 };
 export const etl: Size = { workload: 'shop/etl', kind: 'CronJob', request: 4096, usage: 1500 };
 export const web: Size = { workload: 'front/web', kind: 'Deployment', request: 2048, usage: 500 };
-export const cart: Size = { workload: 'store/cart', kind: 'Deployment', request: 4096, usage: 3500 };
+export const cart: Size = {
+  workload: 'store/cart',
+  kind: 'Deployment',
+  request: 4096,
+  usage: 3500,
+  sidecar: 1024,
+};
 export const agent: Size = { workload: 'logs/agent', kind: 'DaemonSet', request: 512, usage: 100 };
 export const broker: Size = { workload: 'kafka/brokers', kind: 'StrimziPodSet', request: 2048, usage: 600 };
 const batch: Size = { workload: 'data/batch', kind: 'CronJob', request: 5632, usage: 4800 };

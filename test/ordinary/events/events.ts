@@ -135,5 +135,10 @@ export const events: readonly HarmlessEvent[] = [
       ],
     }),
   },
+  { name: 'an upgrade of kube-state-metrics', apply: (world) => ({ ...world, upgrade: { at: 80 } }) },
+  {
+    name: "an upgrade of kube-state-metrics with a chart that fills in the exporter's node",
+    apply: (world) => ({ ...world, upgrade: { at: 80, node: 'n0' } }),
+  },
   { name: 'another hour of the day', hoursLater: 7 },
 ];

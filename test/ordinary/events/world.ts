@@ -31,6 +31,8 @@ export interface Pod extends Life {
   readonly node: string;
   readonly request: number;
   readonly usage: number;
+  /** The part of the request that a native sidecar has, and uses in the same proportion. */
+  readonly sidecar?: number;
   readonly version?: number;
   /** The pod's name, if its controller reuses it. */
   readonly name?: string;
@@ -43,6 +45,8 @@ export interface Cluster {
   readonly name: string;
   readonly nodes: readonly (Life & { readonly name: string })[];
   readonly pods: readonly Pod[];
+  /** When kube-state-metrics 2.21 replaced 2.20, and the label `node` that a chart then gives to init containers' amounts. */
+  readonly upgrade?: { readonly at: number; readonly node?: string };
 }
 
 export interface World extends Cluster {
@@ -52,7 +56,7 @@ export interface World extends Cluster {
 }
 
 function specOf(pod: Pod, place: number): PodSpec {
-  const { kind, node, request, usage, version = 1, due = 0, from, until, hasFailed } = pod;
+  const { kind, node, request, usage, sidecar = 0, version = 1, due = 0, from, until, hasFailed } = pod;
   const [namespace = '', name = ''] = pod.workload.split('/');
   const owner =
     kind === 'Deployment'
@@ -61,6 +65,11 @@ function specOf(pod: Pod, place: number): PodSpec {
         ? { kind: 'Job', name: `${name}-${Math.round(ago(due) / minuteMs)}` }
         : { kind, name };
   const hasEnd = until > 0 && (kind === 'CronJob' || hasFailed);
+  const amounts = (mib: number) => ({
+    request: mi(mib),
+    limit: mi(6000),
+    usage: mi((usage * mib) / request),
+  });
   return {
     namespace,
     name: pod.name ?? `${owner.name}-${suffixOf(String(place), 5)}`,
@@ -68,7 +77,10 @@ function specOf(pod: Pod, place: number): PodSpec {
     node,
     owner,
     workload: { kind, name },
-    containers: [{ image: `${name}:${version}`, request: mi(request), limit: mi(6000), usage: mi(usage) }],
+    containers: [
+      { image: `${name}:${version}`, ...amounts(request - sidecar) },
+      ...(sidecar > 0 ? [{ name: 'mesh', role: 'sidecar' as const, ...amounts(sidecar) }] : []),
+    ],
     createdMs: ago(from),
     end: hasEnd ? { atMs: ago(until), phase: hasFailed ? 'Failed' : 'Succeeded' } : undefined,
     deletedMs: until > 0 ? ago(until) + (hasEnd ? stepMs : 0) : undefined,
@@ -77,9 +89,29 @@ function specOf(pod: Pod, place: number): PodSpec {
 
 /** A review reads no other series, and leaving them out makes the test several times as fast. */
 const readMetrics =
-  /^(?:container_memory_working_set_bytes|kube_(?:lease|storageclass|replicaset|job)_.+|kube_node_(?:info|labels|status_(?:allocatable|capacity))|kube_pod_(?:info|created|status_(?:phase|qos_class)|container_(?:info|resource_.+|status_(?:restarts_total|.*terminated_reason))))$/;
+  /^(?:container_memory_working_set_bytes|kube_(?:lease|storageclass|replicaset|job)_.+|kube_node_(?:info|labels|status_(?:allocatable|capacity))|kube_pod_(?:info|created|status_(?:phase|qos_class)|(?:init_)?container_(?:info|resource_.+|status_(?:restarts_total|.*terminated_reason))))$/;
 
-function* seriesOfCluster({ name, nodes, pods }: Cluster): Generator<WrittenSeries> {
+/** Up to kube-state-metrics 2.20, the amounts of init containers have their pod's node. */
+function asExported(
+  one: WrittenSeries,
+  podNode: string | undefined,
+  upgrade: Cluster['upgrade'],
+): WrittenSeries[] {
+  if (!one.labels.__name__?.startsWith('kube_pod_init_container_resource_')) return [one];
+  const { at = -Infinity, node } = upgrade ?? {};
+  const cut = one.timesMs.findLastIndex((ms) => ms < ago(at)) + 1;
+  const part = (label: string | undefined, first: number, end?: number): WrittenSeries => ({
+    ...one,
+    labels: { ...one.labels, ...(label && { node: label }) },
+    timesMs: one.timesMs.slice(first, end),
+    values: one.values.slice(first, end),
+  });
+  return [{ ...part(podNode, 0, cut), staleAtMs: one.timesMs[cut] ?? one.staleAtMs }, part(node, cut)].filter(
+    ({ timesMs }) => timesMs.length > 0,
+  );
+}
+
+function* seriesOfCluster({ name, nodes, pods, upgrade }: Cluster): Generator<WrittenSeries> {
   const cluster = clusterOf({
     nowMs,
     nodes: nodes.map((node) => ({ name: node.name, capacityBytes: mi(nodeMib) })),
@@ -87,8 +119,11 @@ function* seriesOfCluster({ name, nodes, pods }: Cluster): Generator<WrittenSeri
   });
   const period = { startMs: ago(weekHours), endMs: nowMs, stateStepMs: stepMs, usageStepMs: stepMs };
   const lastMs = ago(Math.min(...nodes.map(({ until }) => Math.max(0, until))));
-  for (const one of seriesOf(cluster, { ...period, externalLabels: { cluster: name } })) {
-    if (!readMetrics.test(one.labels.__name__ ?? '')) continue;
+  const nodeOfPod = new Map(cluster.pods.map(({ uid, node }) => [uid, node]));
+  const all = [...seriesOf(cluster, { ...period, externalLabels: { cluster: name } })]
+    .filter(({ labels }) => readMetrics.test(labels.__name__ ?? ''))
+    .flatMap((one) => asExported(one, nodeOfPod.get(one.labels.uid ?? ''), upgrade));
+  for (const one of all) {
     const { from, until } = nodes.find((node) => node.name === one.labels.node) ?? always;
     const first = one.timesMs.findIndex((ms) => ms >= ago(from));
     const end = one.timesMs.findLastIndex((ms) => ms <= Math.min(lastMs, ago(until))) + 1;

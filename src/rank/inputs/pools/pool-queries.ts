@@ -50,7 +50,10 @@ interface NodeRequestSource {
 
 /** The parts of a query for the requests that pods hold on their nodes. */
 interface HeldRequests {
-  /** A pod holds the sum of its containers and sidecars, or the request of its largest init container. */
+  /**
+   * A pod holds the sum of its containers and sidecars, or the request of its largest init container. These series have no node:
+   * since kube-state-metrics 2.21, those of init containers lack it, or a chart fills in the exporter's own.
+   */
   readonly amounts: string;
   /** This selector has the pods that are on a node. */
   readonly listed: string;
@@ -67,10 +70,9 @@ function heldRequests(
 ): HeldRequests {
   const { cluster, node, namespace, pod, uid, container } = scope.labels.ksm;
   const ofPod = [cluster, namespace, pod, uid];
-  const ofAmount = [...ofPod, node, 'resource'];
-  const [main, init] = ['container', 'init_container'].map((kind) =>
-    series(onNodes, `kube_pod_${kind}_resource_requests`, resources, `${node}!=""`, ...ofPods),
-  );
+  const ofAmount = [...ofPod, 'resource'];
+  const main = series(onNodes, 'kube_pod_container_resource_requests', resources, `${node}!=""`, ...ofPods);
+  const init = series(scope, 'kube_pod_init_container_resource_requests', resources, ...ofPods);
   const isSidecar = series(scope, 'kube_pod_init_container_info', 'restart_policy="Always"', ...ofPods);
   const sidecars = `${init} and on (${labelList([...ofPod, container])}) ${isSidecar}`;
   const running = sumBy(ofAmount, maxBy([...ofAmount, container], `${main} or ${sidecars}`));
@@ -90,17 +92,21 @@ function heldRequests(
 function containerRequests(scope: QueryScope, onNodes: QueryScope): string {
   const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
   const { amounts, listed, unlessEnded } = heldRequests(scope, onNodes, 'resource!~".*storage|hugepages.*"');
-  const pods = `label_replace(${groupBy([cluster, namespace, pod, uid, node], listed)}, "resource", "pods", "", "")`;
-  return sumBy([cluster, node, 'resource'], `(${amounts} or ${pods}) ${unlessEnded}`);
+  const ofPod = labelList([cluster, namespace, pod, uid]);
+  const placed = groupBy([ofPod, node], listed);
+  // Without uids, a pod that returns under its name is briefly on two nodes, which would fail the join.
+  const onNode = `${amounts} * on (${ofPod}) group_left (${node}) topk by (${ofPod}) (1, ${placed})`;
+  const pods = `label_replace(${placed}, "resource", "pods", "", "")`;
+  return sumBy([cluster, node, 'resource'], `(${onNode} or ${pods}) ${unlessEnded}`);
 }
 
 /** Returns the memory request of each matching pod, with its node and controller. A pod without a request has 0. */
 export function podRequestsQuery(scope: QueryScope, ofPods: readonly string[]): string {
   const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
-  const onNode = labelList([cluster, namespace, pod, uid, node]);
+  const ofPod = labelList([cluster, namespace, pod, uid]);
   const { amounts, listed, unlessEnded } = heldRequests(scope, scope, 'resource="memory"', ofPods);
-  const pods = groupBy([onNode, 'created_by_kind', 'created_by_name'], listed);
-  const requests = `(${pods} * on (${onNode}) group_left () ${amounts} or 0 * ${pods}) ${unlessEnded}`;
+  const pods = groupBy([ofPod, node, 'created_by_kind', 'created_by_name'], listed);
+  const requests = `(${pods} * on (${ofPod}) group_left () ${amounts} or 0 * ${pods}) ${unlessEnded}`;
   return withWorkloadLabels(narrow(scope, ofPods), `(${requests})`);
 }
 

@@ -10,7 +10,7 @@ import { condaCommand, goCommand, obtain, obtainGoProgram, run } from '../../../
 /** Versions that are installed if the programs are missing. */
 const versions = {
   Kubernetes: '1.34.3',
-  'kube-state-metrics': '2.19.1',
+  'kube-state-metrics': '2.21.0',
 } as const;
 
 export interface Parts {
@@ -123,7 +123,7 @@ export async function obtainObservers(report: (line: string) => void): Promise<P
 function requireGo(): string {
   if (goCommand !== undefined) return goCommand;
   throw new Error(
-    'Go is missing. Install Go 1.24 or later: it builds the pods’ program and kube-state-metrics',
+    'Go is missing. Install Go 1.27 or later: it builds the pods’ program and kube-state-metrics',
   );
 }
 

@@ -97,6 +97,8 @@ export interface Review {
   readonly dataSeconds?: number | undefined;
   /** The texts of the facts that the review itself could not read, and of faults in the history. */
   readonly gaps: readonly string[];
+  /** The text of a failed query, without which changes may be missing. */
+  readonly failure?: string | undefined;
   /** Missing data that affects findings, but no recommended request. */
   readonly findingGaps: readonly string[];
   /** The names in exceptions that apply to no workload. */
@@ -151,6 +153,10 @@ export function* reviewInSteps(
   settings: SizingSettings,
 ): Steps<Review> {
   const { nodes, workloads, priorities, problems, exceptions } = snapshot;
+  const faults = [
+    ...(facts.faults ?? []),
+    ...problems.filter(({ subject }) => subject === 'workloads').map(({ message }) => message),
+  ];
   const listed = withFamilies(workloads, groupPods(nodes));
   const outliversOf = outlivers(nodes);
   const capacities = new Map(nodes.map(({ node }) => [joinKey(node.cluster, node.name), node.capacityBytes]));
@@ -236,11 +242,9 @@ export function* reviewInSteps(
     },
     unchecked: uncheckedIn(snapshot)?.concat(facts.unchecked),
     dataSeconds: snapshot.dataSeconds,
-    gaps: [
-      ...uncheckedTexts(facts.unchecked),
-      ...(facts.faults ?? []),
-      ...problems.filter(({ subject }) => subject === 'workloads').map(({ message }) => message),
-    ],
+    gaps: [...uncheckedTexts(facts.unchecked), ...faults],
+    failure:
+      faults[0] ?? (facts.failure ?? problems.find(({ kind }) => kind === 'window_query_failed'))?.message,
     findingGaps: sentences(
       estimate !== undefined &&
         'unknown' in estimate &&

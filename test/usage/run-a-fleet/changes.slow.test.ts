@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
+import packageFile from '../../../package.json' with { type: 'json' };
 import { fleetRepository, type Layout } from '../../plan/repository/fleet-repository.ts';
 import { environmentWithPrograms, filesIn, missing } from '../../plan/repository/sample-repository.ts';
 import { startSession } from '../../show/cli/session.ts';
@@ -13,7 +14,7 @@ import { remembering } from '../../support/remembering-proxy.ts';
 import { startServiceAt } from '../../support/service.ts';
 import { startWireBackend } from '../../support/wire-backend.ts';
 import { fleetOf, request } from './one-workload.ts';
-import { weeklyJob } from './weekly-job.ts';
+import { weeklyJob, workflow } from './weekly-job.ts';
 
 /** prod-eu still runs, but has had no pod of the workload for 40 hours. */
 function pausedIn(fleet: string, usage: number) {
@@ -213,6 +214,29 @@ describe.skipIf(missing || missingBuild())(`the weekly job of the guide${missing
     job.merge();
     expect(await job.run()).toEqual(['pr close']);
     expect(await job.run()).toEqual([]);
+  });
+
+  it('fails and keeps its pull request if the earlier weeks cannot be read', async () => {
+    const job = await jobOf(repositoryOf(shared).root, 'regions');
+    expect(await job.run()).toEqual(['pr create']);
+    prometheus.refuse(422, ({ startMs }) => startMs < nowMs - 10 * 86_400_000);
+    onTestFinished(() => prometheus.release());
+    await expect(job.run()).rejects.toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/no file was edited.* earlier weeks/s),
+    });
+    expect(job.text('calls')).toBe('');
+  });
+
+  it('can be started by hand, and installs the Node.js that the build needs', () => {
+    const { steps } = workflow.jobs.review;
+    const beforeBuild = steps.slice(
+      0,
+      steps.findIndex(({ run }) => run?.includes('npm ci')),
+    );
+    const setup = beforeBuild.find(({ uses }) => uses?.startsWith('actions/setup-node@'));
+    expect(`>=${setup?.with?.['node-version']}.0.0`).toBe(packageFile.engines.node);
+    expect(workflow.on).toHaveProperty('workflow_dispatch');
   });
 
   it('keeps one issue open until the proposed setting is committed', async () => {

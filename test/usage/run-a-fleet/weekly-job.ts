@@ -1,6 +1,6 @@
-/** Runs the script of the guide's weekly job against a bare repository, with a stand-in for `gh`. */
+/** Runs the scripts of the guide's weekly job against a bare repository, with stand-ins for `gh` and `npm`. */
 import { execFile, execFileSync } from 'node:child_process';
-import { chmodSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
@@ -14,21 +14,34 @@ echo "$1 $2" >> calls
 if [ "$2" = close ]; then rm "$1"; else cp "\${@: -1}" "$1"; fi
 `;
 
-function jobScript(): string {
-  const workflow = /```yaml\n(name: Memory requests.*?)```/s.exec(
-    readFileSync('docs/several-clusters.md', 'utf8'),
-  );
-  return parse(workflow?.[1] ?? '').jobs.review.steps.at(-1).run;
+/** Leaves this checkout's build in the job's clone. `test/deploy/package.slow.test.ts` tests the installation. */
+const npm = `#!/bin/bash
+[ "$1 $2" = "ci --prefix" ] && [ -f "$3/package.json" ] && ln -s "$BUILT/dist" "$3/dist"
+`;
+
+interface Step {
+  readonly uses?: string;
+  readonly with?: Readonly<Record<string, unknown>>;
+  readonly run?: string;
 }
 
+export const workflow: { on: object; jobs: { review: { steps: Step[] } } } = parse(
+  /```yaml\n(name: Memory requests.*?)```/s.exec(readFileSync('docs/several-clusters.md', 'utf8'))?.[1] ?? '',
+);
+
 export async function weeklyJob(root: string, variables: Readonly<Record<string, string>>) {
-  const [temporary, origin] = [folderWith({ gh }), folderWith({})];
-  chmodSync(join(temporary, 'gh'), 0o755);
-  symlinkSync(resolve('.'), join(temporary, 'evictrank'));
+  const [temporary, origin] = [folderWith({ gh, npm }), folderWith({})];
+  const copy = folderWith({ 'package.json': '{}' });
+  for (const name of ['gh', 'npm']) chmodSync(join(temporary, name), 0o755);
   const env = {
     ...variables,
     PATH: [temporary, (await environmentWithPrograms()).PATH].join(delimiter),
     EVICTRANK_WINDOW_CACHE: 'none',
+    BUILT: resolve('.'),
+    GIT_CONFIG_COUNT: '1',
+    GIT_CONFIG_KEY_0: `url.file://${copy}.insteadOf`,
+    GIT_CONFIG_VALUE_0: 'https://git.example.org/evictrank.git',
+    GIT_ALLOW_PROTOCOL: 'file',
     NAME: 'all',
     RUNNER_TEMP: temporary,
   };
@@ -45,6 +58,9 @@ export async function weeklyJob(root: string, variables: Readonly<Record<string,
     git(root, 'push', origin, 'HEAD:refs/heads/main');
   };
   const text = (file: string): string => readFileSync(join(temporary, file), 'utf8');
+  git(copy, 'init');
+  git(copy, 'add', '--all');
+  git(copy, 'commit', '--message', 'Add the project');
   git(origin, 'init', '--bare', '--initial-branch=main');
   commit('README.md', '');
   return {
@@ -56,7 +72,9 @@ export async function weeklyJob(root: string, variables: Readonly<Record<string,
       const cwd = folderWith({});
       git(cwd, 'clone', origin, '.');
       writeFileSync(join(temporary, 'calls'), '');
-      await promisify(execFile)('bash', ['-e', '-c', jobScript()], { cwd, env });
+      rmSync(join(temporary, 'evictrank'), { recursive: true, force: true });
+      for (const { run } of workflow.jobs.review.steps)
+        if (run !== undefined) await promisify(execFile)('bash', ['-e', '-c', run], { cwd, env });
       return text('calls').split('\n').filter(Boolean);
     },
   };

@@ -133,7 +133,11 @@ function isOwnFolder(folder: string, fleet: Fleet): boolean {
 }
 
 async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: CommandContext): Promise<void> {
-  const { snapshot } = reviewed;
+  const { snapshot, fleet } = reviewed;
+  const failure = fleet.chosen.failure ?? fleet.compared?.failure;
+  // A job would take the lack of a change for the end of its pull request.
+  if (failure !== undefined)
+    throw new CommandError(`no file was edited, because the review is incomplete. ${failure}`);
   const { terminal } = context;
   const programs = new Programs(terminal.environment);
   const settings = await settingsOf(reviewed, context);

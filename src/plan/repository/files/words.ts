@@ -15,6 +15,13 @@ export function hasPart(name: string, part: string): boolean {
   return `-${name.replaceAll(':', '-')}-`.includes(`-${part}-`);
 }
 
+/** Whether `long` starts with the first letter of `short`, and has the others in the same order. */
+function abbreviates(short: string, long: string): boolean {
+  let found = 0;
+  for (const letter of long) if (letter === short[found]) found++;
+  return short[0] === long[0] && found === short.length;
+}
+
 /**
  * How much a name resembles a cluster's, as `production` does `prod-eu`, and `staging` does `stg-eu`. It is 0 unless every word
  * of the name does, and the cluster's first word counts twice. This is a guess: it may be proposed, or hold a cut back.
@@ -22,8 +29,7 @@ export function hasPart(name: string, part: string): boolean {
 export function resemblance(name: string, cluster: string): number {
   const [words, clusterWords] = [wordsOf(name), wordsOf(cluster)];
   const shortens = (short: string, long: string): boolean =>
-    short.length > 2 &&
-    (long.startsWith(short) || (!/[aeiou\d]/.test(short) && RegExp(`^${[...short].join('.*')}`).test(long)));
+    short.length > 2 && (long.startsWith(short) || (!/[aeiou\d]/.test(short) && abbreviates(short, long)));
   // `preprod` is `pre-prod`, so two adjacent words count as one too.
   const pairs = clusterWords.slice(1).map((word, index) => `${clusterWords[index]}${word}`);
   const scores = words.map((word) => {

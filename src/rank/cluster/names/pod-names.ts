@@ -6,7 +6,7 @@
 
 import { quoteRegex } from '../../../base/prometheus/promql.ts';
 import { familyNameOf, longestPrefix, looksGenerated } from './generated-name.ts';
-import { hasRole, isGroup, lastingKinds, ownerNameOf } from './role.ts';
+import { hasRole, isGroup, lastingKinds, noWord, ownerNameOf } from './role.ts';
 
 interface WorkloadRef {
   readonly kind: string;
@@ -16,7 +16,7 @@ interface WorkloadRef {
 export interface PodNames {
   /** Every name starts with this. */
   readonly prefix: string;
-  /** A pattern for the rest of the name, which is also valid in PromQL. */
+  /** A pattern for the rest of the name, in PromQL. JavaScript must run it with `endExpression`. */
   readonly end: string;
 }
 
@@ -28,7 +28,16 @@ const random = '[a-z0-9]{5}';
 export const usualEnd = `-(?:[0-9]+|(?:(?:${hash}|[0-9]+|[0-9]{8}-[0-9]+)-)?${random})`;
 
 /** The parts that name no role, as `noWord` in role.ts has them. */
-const noWords = '(?:-(?:[^-]?|pod|[0-9]+|[^aeiou-]{5,}|[0-9a-f]{6,}|[^-]*[0-9][a-z][^-]*))*';
+const noWordPart = '(?:[^-]?|pod|[0-9]+|[^aeiou-]{5,}|[0-9a-f]{6,}|[^-]*[0-9][a-z][^-]*)';
+const noWords = `(?:-${noWordPart})*`;
+
+/**
+ * A part can match several alternatives of `noWordPart`. Prometheus doesn't mind, but JavaScript would try each combination of
+ * them, which takes hours for one name. It never returns into a lookahead.
+ */
+export function endExpression(end: string): RegExp {
+  return new RegExp(`^${end.replaceAll(noWords, () => `(?:-(?=${noWordPart}(?![^-]))[^-]*)*`)}$`);
+}
 
 /** What an owner adds to name the controller of one revision. */
 const revisionOf: Readonly<Record<string, RegExp>> = {
@@ -51,7 +60,8 @@ export function podNamesOf(workload: WorkloadRef): PodNames | undefined {
   const name = (looksGenerated(workload.name) && familyNameOf(workload)) || workload.name;
   const owner = ownerNameOf(name);
   if (owner.length >= longestPrefix - 10) return { prefix: owner.slice(0, longestPrefix), end: '.*' };
-  const words = hasRole(name) ? name.slice(owner.length + 1).split('-') : [];
+  const parts = hasRole(name) ? name.slice(owner.length + 1).split('-') : [];
+  const words = parts.filter((part) => !noWord.test(part));
   // A role that comes from a label or a container is not in the name.
   const role =
     words.length > 0 ? `(?:${words.map((word) => `-${quoteRegex(word)}${noWords}`).join('')})?` : '';

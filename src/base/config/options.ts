@@ -140,6 +140,14 @@ export const options = {
     schema: schema.duration({ min: '1d', max: '400d' }),
     help: 'How far back a lower request or limit, and an offer of nodes, must cover the usage that Prometheus has. Ratios, ranks and raises use only the window.',
   }),
+  reviewKeepLimits: flagOption({
+    flag: 'review.keep-limits',
+    help: 'Lower a request below its equal limit, unless the pod is Guaranteed. Unlike the flag --keep-limits, it also applies to alerts, dashboards and the web UI.',
+  }),
+  reviewRaiseLimits: flagOption({
+    flag: 'review.raise-limits',
+    help: 'Raise a limit if a new request needs it. Unlike the flag --raise-limits, it also applies to alerts, dashboards and the web UI.',
+  }),
   ...exceptionOptions,
   ...environmentOptions,
   ...releaseOptions,

@@ -25,6 +25,8 @@ export function snapshotSettings(config: Config) {
     ...(config.kubeletDiskThresholds.length > 0 && { diskThresholds: config.kubeletDiskThresholds }),
     windowMs: config.windowMs,
     requestMargin: config.reviewMargin,
+    ...(config.reviewKeepLimits && { keepsLimits: true }),
+    ...(config.reviewRaiseLimits && { raisesLimits: true }),
     lookBackSeconds: config.reviewLookBackMs / 1000,
     ...(config.reviewExceptions.length > 0 && { exceptions: config.reviewExceptions }),
     hasClusterLabel: config.clusterLabel !== undefined,
@@ -65,11 +67,13 @@ export function* rankCluster(
 /** A snapshot whose workloads have not been sized yet. */
 export function unsized(
   ranking: Ranking,
-  { requestMargin, lookBackSeconds, exceptions }: SnapshotSettings,
+  { requestMargin, keepsLimits, raisesLimits, lookBackSeconds, exceptions }: SnapshotSettings,
 ): Snapshot {
   return Object.freeze({
     ...ranking,
     requestMargin,
+    ...(keepsLimits && { keepsLimits }),
+    ...(raisesLimits && { raisesLimits }),
     lookBackSeconds,
     ...(exceptions && { exceptions }),
     workloads: [],

@@ -40,6 +40,9 @@ export interface Ranking extends WindowCoverage {
 export interface Sizes {
   /** Margin of the recommended requests above the peak. */
   readonly requestMargin: Margin;
+  /** The settings `review.keep-limits` and `review.raise-limits`. */
+  readonly keepsLimits?: boolean;
+  readonly raisesLimits?: boolean;
   /** How far back a lower request or an offer of nodes must hold. Undefined if the source has only the window. */
   readonly lookBackSeconds?: number | undefined;
   /** All exceptions in the settings. A workload's summary also has the exception that applies to it. */

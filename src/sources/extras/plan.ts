@@ -15,6 +15,7 @@ import {
   reachNotes,
 } from '../../plan/review/plan-notes.ts';
 import { type Review, reviewInSteps } from '../../plan/review/review.ts';
+import { sizingSettings } from '../../plan/review/sizing-settings.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -88,9 +89,7 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
         hours: undefined,
       });
       const facts = buildFacts({ snapshot, ofWorkload, podSpecs, withoutLimits, queried });
-      return finishInBackground(
-        reviewInSteps(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false }),
-      );
+      return finishInBackground(reviewInSteps(snapshot, facts, sizingSettings(snapshot)));
     });
     // The rehearsal can take long, so it runs after the ledger has been released.
     const entries = servedEntries(await finishInBackground(planInSteps(narrow(review))));

@@ -70,9 +70,11 @@
 - refresh.interval
 - review.environment
 - review.exception
+- review.keep-limits
 - review.look-back
 - review.margin
 - review.off-node-drivers
+- review.raise-limits
 - review.release
 - team-label
 - web.check-hosts

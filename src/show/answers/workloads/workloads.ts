@@ -13,6 +13,7 @@ import { abstentions, confidences } from '../../../explain/sizing/recommendation
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { plannedFindings } from '../../../plan/review/planned-findings.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../plan/review/review.ts';
+import { sizingSettings } from '../../../plan/review/sizing-settings.ts';
 import { totalsOf, type WorkloadAmounts } from '../../../plan/review/totals.ts';
 import { amountsOf } from '../../../plan/review/workload-amounts.ts';
 import { urgencyOf } from '../../../plan/review/workload-findings.ts';
@@ -260,10 +261,7 @@ function reviewOf(snapshot: Snapshot): ReviewedSnapshot {
 }
 
 function reviewSnapshot(snapshot: Snapshot) {
-  const { workloads, nodes, unusedExceptions } = reviewCapacity(snapshot, noFacts, {
-    margin: snapshot.requestMargin,
-    changesLimits: false,
-  });
+  const { workloads, nodes, unusedExceptions } = reviewCapacity(snapshot, noFacts, sizingSettings(snapshot));
   const byKey = new Map(workloads.map((one) => [workloadKeyText(one.workload), one]));
   const reviewed = snapshot.workloads.flatMap((summary): Reviewed | [] => {
     const review = byKey.get(workloadKeyText(summary.family ?? summary.workload));

@@ -8,6 +8,7 @@ import { withAgreedRaises } from '../../../plan/review/agreed-raises.ts';
 import { chooseWorkloads, sortKeys } from '../../../plan/review/choice.ts';
 import { withNamesakesOf } from '../../../plan/review/fleet-plan.ts';
 import { type Review, reviewCapacity } from '../../../plan/review/review.ts';
+import { type LimitFlags, sizingSettings } from '../../../plan/review/sizing-settings.ts';
 import { workloadFindings } from '../../../plan/review/workload-findings.ts';
 import { workloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
@@ -39,15 +40,18 @@ import { givenExceptions } from '../setting-sources.ts';
 import { addSourceOptions, repeatable, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print, verboseOption } from '../terminal/output.ts';
 
-interface ReviewOptions extends SourceOptions, OutputOptions, ChoiceOptions, ReportOptions, WriteOptions {
+interface ReviewOptions
+  extends SourceOptions,
+    OutputOptions,
+    ChoiceOptions,
+    ReportOptions,
+    WriteOptions,
+    LimitFlags {
   readonly patch?: true;
   readonly verbose?: true;
-  readonly limits?: true;
-  readonly keepLimits?: true;
   readonly includeLeaks?: true;
   readonly includeLarge?: true;
   readonly includeSmall?: true;
-  readonly raiseLimits?: true;
   readonly includeMemoryAutoscaled?: true;
 }
 
@@ -122,10 +126,7 @@ More options:
     const exceptions =
       source.kind === 'snapshot' ? givenExceptions(given, context.terminal.environment) : snapshot.exceptions;
     const settings = {
-      margin: snapshot.requestMargin,
-      changesLimits: given.limits === true || given.raiseLimits === true,
-      keepsLimits: given.keepLimits,
-      onlyRaisesLimits: given.raiseLimits,
+      ...sizingSettings(snapshot, given),
       includesMemoryAutoscaled: given.includeMemoryAutoscaled === true,
     };
     const reviewOf = (sized: Snapshot): Review => reviewCapacity({ ...sized, exceptions }, facts, settings);

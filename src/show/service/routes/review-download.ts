@@ -5,6 +5,7 @@ import { finishInTurns } from '../../../base/foundation/steps.ts';
 import { chooseWorkloads, type ScopedReview } from '../../../plan/review/choice.ts';
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
 import { reviewCapacity } from '../../../plan/review/review.ts';
+import { sizingSettings } from '../../../plan/review/sizing-settings.ts';
 import { fileNameIn } from '../../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
@@ -85,7 +86,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     reviewedCluster(wanted) === undefined ? whole : { ...part, namesakes: busierClustersOf(whole) };
   const facts = await withMarks(await readReviewFacts({ ...history, snapshot }, backend), snapshot, backend);
   if (facts.failure !== undefined) throw incomplete(describeError(facts.failure));
-  const review = reviewCapacity(snapshot, facts, { margin: snapshot.requestMargin, changesLimits: false });
+  const review = reviewCapacity(snapshot, facts, sizingSettings(snapshot));
   if (namespace !== undefined && !review.workloads.some(({ workload }) => workload.namespace === namespace))
     throw new NotFoundError(`namespace ${namespace} has no workloads`);
   const hasTeams = snapshot.workloads.some(({ workload }) => teamOf(snapshot, workload) !== undefined);

@@ -8,6 +8,8 @@ export interface SourceBackend extends Backend {
   readonly clusterAccess?: ClusterAccess;
   /** The kubectl through which that Service is reached. */
   readonly proxy?: KubectlProxy;
+  /** Returns the kind of the store, in words. */
+  readonly backendName?: () => Promise<string>;
   /** Shows how much of the history has been read. */
   readonly onProgress?: (done: number, total: number) => void;
 }

@@ -1,9 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../src/base/config/options.ts';
 import { hourMs } from '../../src/base/foundation/time.ts';
-import type { HttpPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { createPrometheusClient, type HttpPrometheusClient } from '../../src/base/prometheus/http-client.ts';
 import { commandClient } from '../../src/sources/command-client.ts';
+import { failureOf, QUERY } from '../base/prometheus/settings.ts';
+import { ONE_SAMPLE, sendJson, startWireServer } from '../base/prometheus/wire-server.ts';
 
 /** A store with this many pods. It answers only the list of pods, so that all other queries stay open. */
 function storeWith(pods: number, flags: Record<string, string> = {}) {
@@ -17,6 +19,7 @@ function storeWith(pods: number, flags: Record<string, string> = {}) {
   const store: HttpPrometheusClient = {
     instant: async ({ id }) => (id === 'pods' ? { rows, notices: [] } : hang()),
     range: hang,
+    backendName: hang,
     close: () => undefined,
   };
   return {
@@ -79,4 +82,62 @@ it("leaves the user's limit to the client", () => {
     return store;
   });
   expect(limits).toEqual([2]);
+});
+
+/** A store that takes 30 ms for a query, and refuses those beyond `most` at once, and the query `broken`. */
+async function busyStore(most: number, status: number, headers = {}) {
+  const seen = { open: 0, mostOpen: 0, refused: 0 };
+  const { url } = await startWireServer((response, { form }) => {
+    if (seen.open >= most || form.get('query') === 'broken') {
+      seen.refused++;
+      return void response.writeHead(status, headers).end();
+    }
+    seen.mostOpen = Math.max(seen.mostOpen, ++seen.open);
+    setTimeout(() => {
+      seen.open--;
+      sendJson(response, ONE_SAMPLE);
+    }, 30);
+  });
+  const config = loadConfig({ flags: { 'prometheus.url': url }, environment: {} });
+  const client = commandClient(config, (settings) =>
+    createPrometheusClient(settings, { retryDelaysMs: [1] }),
+  );
+  onTestFinished(client.close);
+  await client.instant({ ...QUERY, id: 'pods' });
+  const askMany = (length: number) => Promise.all(Array.from({ length }, () => client.instant(QUERY)));
+  return { client, seen, askMany };
+}
+
+it.each([
+  [5, 503, {}],
+  [8, 429, {}],
+  [8, 429, { 'retry-after': '120' }],
+  [1, 503, {}],
+])(
+  'gets all answers from a store that allows %i queries, and refuses more with %i %j',
+  async (most, status, headers) => {
+    const { client, seen, askMany } = await busyStore(most, status, headers);
+    expect(await askMany(40)).toHaveLength(40);
+    expect(seen.refused).toBeLessThan(45);
+    seen.refused = 0;
+    await client.instant({ ...QUERY, id: 'pods' });
+    await askMany(10);
+    expect(seen.refused).toBe(0);
+  },
+);
+
+it('waits as long as a busy store asks before it repeats a query', async () => {
+  const { askMany } = await busyStore(4, 429, { 'retry-after': '1' });
+  const startMs = performance.now();
+  await askMany(32);
+  expect(performance.now() - startMs).toBeGreaterThan(950);
+});
+
+it('reports a query that is always refused, and sends the others four at a time', async () => {
+  const { client, seen, askMany } = await busyStore(Infinity, 503);
+  const [error] = await Promise.all([failureOf(client.instant({ ...QUERY, query: 'broken' })), askMany(40)]);
+  expect(error.remedy).toContain('--prometheus.concurrency');
+  seen.mostOpen = 0;
+  await askMany(20);
+  expect(seen.mostOpen).toBe(4);
 });

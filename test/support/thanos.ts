@@ -1,6 +1,8 @@
-import { mkdtemp } from 'node:fs/promises';
+// cspell:ignore objstore
+import { mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { vi } from 'vitest';
 import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
@@ -57,12 +59,61 @@ export async function startThanosWith(series: Iterable<WrittenSeries>): Promise<
   }
 }
 
+/**
+ * A real Thanos Query that has the `recent` series in a Prometheus, and the `older` ones only in a block that Thanos has downsampled to
+ * five minutes. Those must span between two and ten days.
+ */
+export async function startDownsampledThanos(
+  older: Iterable<WrittenSeries>,
+  recent: Iterable<WrittenSeries>,
+): Promise<Pick<ThanosPair, 'url' | 'stop'>> {
+  await using started = new AsyncDisposableStack();
+  const keep = <Server extends { stop(): Promise<void> }>(server: Server) =>
+    started.adopt(server, ({ stop }) => stop());
+  const bucket = await mkdtemp(join(tmpdir(), 'evictrank-thanos-bucket-'));
+  started.defer(() => rm(bucket, { recursive: true }));
+  const externalLabels = { [replicaLabel]: 'a' };
+  const bucketFlag = `--objstore.config=${JSON.stringify({ type: 'FILESYSTEM', config: { directory: bucket } })}`;
+
+  const source = keep(await startPrometheusWith(older, { blockDays: 80, flags: ['--web.enable-admin-api'] }));
+  const answer = await fetch(`${source.url}/api/v1/admin/tsdb/snapshot`, { method: 'POST' });
+  const snapshot = join(
+    source.folder,
+    'data/snapshots',
+    ((await answer.json()) as { data: { name: string } }).data.name,
+  );
+  const [raw = ''] = await readdir(snapshot);
+  await rename(join(snapshot, raw), join(bucket, raw));
+  await source.stop();
+  const metaFile = join(bucket, raw, 'meta.json');
+  const thanos = { labels: externalLabels, downsample: { resolution: 0 }, source: 'sidecar' };
+  await writeFile(metaFile, JSON.stringify({ ...JSON.parse(await readFile(metaFile, 'utf8')), thanos }));
+
+  const sampler = keep(await startThanos('tools bucket downsample', [bucketFlag]));
+  const countBlocks = async () =>
+    (await readdir(bucket, { recursive: true })).filter((file) => file.endsWith('meta.json')).length;
+  await vi.waitUntil(async () => (await countBlocks()) === 2, { timeout: 60_000, interval: 200 });
+  await sampler.stop();
+  await rm(join(bucket, raw), { recursive: true });
+
+  const prometheus = keep(await startPrometheusWith(recent, { blockDays: 80, externalLabels }));
+  const stores = [
+    keep(await startThanos('store', [bucketFlag])),
+    keep(await startThanos('sidecar', [`--prometheus.url=${prometheus.url}`])),
+  ];
+  const endpoints = stores.map(({ grpcAddress }) => `--endpoint=${grpcAddress}`);
+  const { url } = keep(await startThanos('query', [...endpoints, `--query.replica-label=${replicaLabel}`]));
+  await untilConnected(url, stores.length);
+  const running = started.move();
+  return { url, stop: () => running.disposeAsync() };
+}
+
 /** Starts a component on free loopback ports, and waits until it is ready. */
 export async function startThanos(
-  name: 'query' | 'sidecar',
+  name: 'query' | 'sidecar' | 'store' | 'tools bucket downsample',
   flags: readonly string[] = [],
 ): Promise<ThanosComponent> {
-  const folder = await mkdtemp(join(tmpdir(), `evictrank-thanos-${name}-`));
+  const folder = await mkdtemp(join(tmpdir(), 'evictrank-thanos-'));
   const httpAddress = `127.0.0.1:${await findFreePort()}`;
   const grpcAddress = `127.0.0.1:${await findFreePort()}`;
   const url = `http://${httpAddress}`;
@@ -70,11 +121,11 @@ export async function startThanos(
     name: `Thanos ${name}`,
     command: program,
     args: [
-      name,
+      ...name.split(' '),
       `--http-address=${httpAddress}`,
-      `--grpc-address=${grpcAddress}`,
       '--http-grace-period=1s',
-      '--grpc-grace-period=1s',
+      ...(name.startsWith('tools') ? [] : [`--grpc-address=${grpcAddress}`, '--grpc-grace-period=1s']),
+      ...(name === 'query' || name === 'sidecar' ? [] : [`--data-dir=${folder}`]),
       ...flags,
     ],
     readyUrl: `${url}/-/ready`,
@@ -87,10 +138,15 @@ export async function startThanos(
 async function untilConnected(url: string, stores: number): Promise<void> {
   for (const giveUpAt = performance.now() + 30_000; performance.now() < giveUpAt;) {
     const { data } = (await (await fetch(`${url}/api/v1/stores`)).json()) as {
-      data: { sidecar?: { lastError: unknown }[] };
+      data: Record<string, { lastError: unknown }[]>;
     };
-    if ((data.sidecar ?? []).filter(({ lastError }) => lastError === null).length === stores) return;
+    if (
+      Object.values(data)
+        .flat()
+        .filter(({ lastError }) => lastError === null).length === stores
+    )
+      return;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  throw new Error('Thanos Query did not find its sidecars within 30 s');
+  throw new Error('Thanos Query did not find its stores within 30 s');
 }

@@ -17,12 +17,12 @@ export const prometheusOptions = {
   prometheusDialect: option({
     flag: 'prometheus.dialect',
     value: 'NAME',
-    default: 'prometheus',
+    default: 'auto',
     schema: z.enum(
-      ['prometheus', 'thanos', 'mimir', 'victoriametrics'],
-      'must be prometheus, thanos, mimir (also for Cortex) or victoriametrics',
+      ['auto', 'prometheus', 'thanos', 'mimir', 'victoriametrics'],
+      'must be auto, prometheus, thanos, mimir (also for Cortex) or victoriametrics',
     ),
-    help: 'Type of the backend: prometheus, thanos, mimir (also for Cortex) or victoriametrics.',
+    help: 'Type of the backend: prometheus, thanos, mimir (also for Cortex) or victoriametrics. auto suits Prometheus and Thanos.',
   }),
   prometheusHttpMethod: option({
     flag: 'prometheus.http-method',
@@ -43,7 +43,7 @@ export const prometheusOptions = {
     value: 'N',
     default: 'auto',
     schema: schema.concurrency,
-    help: 'Maximum concurrent queries. Lower it for a small backend. auto is 4, except for a command in a cluster of up to 5,000 pods: it sends 16 to 32, and up to 8 of them may read more than 3 hours.',
+    help: 'Maximum concurrent queries. Lower it for a small backend. auto is 4, except for a command in a cluster of up to 5,000 pods: it sends 16 to 32, and up to 8 of them may read more than 3 hours. With auto, a command sends fewer once the backend refuses some.',
   }),
   prometheusMaxBodyBytes: option({
     flag: 'prometheus.max-body-bytes',

@@ -39,9 +39,12 @@ export interface InstantQuery {
   readonly isHistory?: boolean;
   /** True if Thanos may answer from its five-minute data; see downsampling.ts. */
   readonly allowsDownsampled?: boolean | undefined;
+  /** True if the caller repeats the query itself after a busy store has refused it. */
+  readonly failsIfBusy?: boolean | undefined;
 }
 
-export interface RangeQuery extends Pick<InstantQuery, 'id' | 'query' | 'signal' | 'allowsDownsampled'> {
+export interface RangeQuery
+  extends Pick<InstantQuery, 'id' | 'query' | 'signal' | 'allowsDownsampled' | 'failsIfBusy'> {
   readonly startMs: number;
   readonly endMs: number;
   readonly stepMs: number;

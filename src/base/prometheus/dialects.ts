@@ -25,16 +25,26 @@ const storageFailed =
 
 export const notAboutQuery = /^(?!PromQL (warning|info): )/;
 
+const ofThanos = (allowsDownsampled: boolean): QueryParameters => ({
+  partial_response: 'false',
+  // The query frontend drops a zero, and the querier may then downsample (`EncodeRequest` in its codecs).
+  max_source_resolution: allowsDownsampled ? '5m' : '1s',
+});
+
 const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], BackendRules>> = {
+  // Thanos hides its downsampled weeks unless it is asked for them, and behind a gateway, nothing else may show that it is Thanos.
+  // Other stores ignore its parameters, or reject them by name.
+  auto: {
+    parameters: (allowsDownsampled) => ({ stats: 'all', ...ofThanos(allowsDownsampled) }),
+    partialWarning: storageFailed,
+  },
   prometheus: { parameters: () => ({ stats: 'all' }), partialWarning: storageFailed },
   thanos: {
     parameters: (allowsDownsampled) => ({
       stats: 'all',
       // Otherwise, replicas of one Prometheus would count twice.
       dedup: 'true',
-      partial_response: 'false',
-      // The query frontend drops a zero, and the querier may then downsample (`EncodeRequest` in its codecs).
-      max_source_resolution: allowsDownsampled ? '5m' : '1s',
+      ...ofThanos(allowsDownsampled),
     }),
     // Some components return partial data anyway, and if no store matches, only a warning says so ("No StoreAPIs matched
     // for this query", `pkg/store/proxy.go`).
@@ -51,11 +61,8 @@ const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], Backend
   },
 };
 
-/**
- * Matches an error that rejects a parameter which results don't depend on. `timeout` is one, because the backend also cancels a
- * query when the connection closes.
- */
-const rejection = /\b(?:name|parameter|field|value at):? ["'`]?(stats|timeout)\b/i;
+const rejection =
+  /\b(?:name|parameter|field|value at):? ["'`]?(stats|timeout|partial_response|max_source_resolution)\b/i;
 
 export function createDialect(settings: PrometheusSettings): Dialect {
   const { parameters, partialWarning } = backends[settings.prometheusDialect];
@@ -63,7 +70,12 @@ export function createDialect(settings: PrometheusSettings): Dialect {
   // shows that it is Google.
   const isGoogle =
     settings.prometheusGoogleIam || new URL(settings.prometheusUrl).hostname === 'monitoring.googleapis.com';
-  const omitted = new Set(isGoogle ? ['stats'] : []);
+  // A store that rejects one of these is not Thanos, and knows none of them.
+  const extensions = [
+    'stats',
+    ...(settings.prometheusDialect === 'auto' ? Object.keys(ofThanos(false)) : []),
+  ];
+  const omitted = new Set(isGoogle ? extensions : []);
   return {
     partialWarning,
     complete(query, allowsDownsampled = false) {
@@ -77,7 +89,10 @@ export function createDialect(settings: PrometheusSettings): Dialect {
     dropRejected(sent, { kind, message }) {
       const name = kind === 'bad_query' ? rejection.exec(message)?.[1] : undefined;
       if (name === undefined || !(name in sent)) return false;
-      omitted.add(name);
+      // Results don't depend on `timeout`, because the backend also cancels a query when the connection closes.
+      const dropped = name === 'timeout' ? [name] : extensions;
+      if (!dropped.includes(name)) return false;
+      for (const one of dropped) omitted.add(one);
       return true;
     },
   };

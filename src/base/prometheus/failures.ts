@@ -1,4 +1,5 @@
 import { EvictrankError } from '../foundation/errors.ts';
+import { dayMs, hourMs } from '../foundation/time.ts';
 
 /** Kinds of query failures, and what users can do. Callers check the kind, never the message. */
 const remedies = {
@@ -12,10 +13,12 @@ const remedies = {
     'check the URL of the proxy, --prometheus.proxy-credentials-file, and that the proxy allows this host',
   redirected: 'set the final URL: redirects are not followed, to protect credentials',
   not_found: 'set the URL to the part before /api/v1, with the path prefix if the backend has one',
-  rate_limited: 'lower the query concurrency, or raise the limit of the backend',
+  rate_limited: 'lower --prometheus.concurrency, or raise the limit of the backend',
   too_large: 'query a shorter time or fewer series, or raise the limit in the message',
+  too_old: 'shorten --window.duration or --review.look-back to the retention of the backend',
   bad_query: 'check the label names and selectors in the settings',
-  unavailable: 'the backend is starting, overloaded or behind a failing proxy',
+  unavailable:
+    'the backend is starting, overloaded or behind a failing proxy; if it limits concurrent queries, lower --prometheus.concurrency',
   backend_failed: 'check the log of the backend',
   partial:
     'check the log of the backend: part of its storage did not respond, and partial data would give wrong ranks',
@@ -28,11 +31,18 @@ const nothingListens = 'nothing listens';
 
 export type FailureKind = keyof typeof remedies;
 
+/** A limit on the times of a query, which the store named when it refused one. */
+interface TimeLimit {
+  readonly retentionMs?: number;
+  readonly isOfLength?: boolean;
+}
+
 interface FailureDetails {
   /** Replaces the remedy of the kind. */
   readonly remedy?: string | undefined;
   /** From `Retry-After`. */
   readonly waitMs?: number | undefined;
+  readonly limit?: TimeLimit | undefined;
 }
 
 /** A failure without the name of its query. Only used in this folder. */
@@ -41,13 +51,15 @@ export class QueryFailure extends Error {
   readonly kind: FailureKind;
   readonly remedy: string | undefined;
   readonly waitMs: number | undefined;
+  readonly limit: TimeLimit | undefined;
 
   /** @param message one clause without credentials, the query or the URL */
-  constructor(kind: FailureKind, message: string, { remedy, waitMs }: FailureDetails = {}) {
+  constructor(kind: FailureKind, message: string, { remedy, waitMs, limit }: FailureDetails = {}) {
     super(message);
     this.kind = kind;
     this.remedy = remedy;
     this.waitMs = waitMs;
+    this.limit = limit;
   }
 }
 
@@ -59,9 +71,17 @@ export class PrometheusError extends EvictrankError {
   override readonly name = 'PrometheusError';
   readonly kind: FailureKind;
   readonly queryId: string;
+  readonly waitMs: number | undefined;
+  readonly limit: TimeLimit | undefined;
 
   constructor(
-    { kind, message, remedy = remedies[kind] }: Pick<QueryFailure, 'kind' | 'message'> & FailureDetails,
+    {
+      kind,
+      message,
+      remedy = remedies[kind],
+      waitMs,
+      limit,
+    }: Pick<QueryFailure, 'kind' | 'message'> & FailureDetails,
     query: { id: string; url: string },
   ) {
     // Every query fails alike at a closed port, so its name would only distract.
@@ -72,12 +92,24 @@ export class PrometheusError extends EvictrankError {
     super(text, remedy === undefined ? {} : { remedy });
     this.kind = kind;
     this.queryId = query.id;
+    this.waitMs = waitMs;
+    this.limit = limit;
   }
 }
 
 /** Whether the same query may succeed a moment later. After a timeout, a retry would only add load. */
-export function isRetryable({ kind }: QueryFailure): boolean {
-  return kind === 'unreachable' || kind === 'rate_limited' || kind === 'unavailable';
+export function isRetryable(failure: QueryFailure): boolean {
+  return failure.kind === 'unreachable' || isBusy(failure);
+}
+
+/** Whether the store may accept the query if it gets fewer at once. */
+export function isBusy({ kind }: Pick<QueryFailure, 'kind'>): boolean {
+  return kind === 'rate_limited' || kind === 'unavailable';
+}
+
+/** Whether a query about a shorter period can succeed. */
+export function isTooLong(error: unknown): boolean {
+  return error instanceof PrometheusError && error.limit?.isOfLength === true;
 }
 
 /** Whether a smaller query can succeed. */
@@ -101,6 +133,8 @@ export function isCanceled(error: unknown): error is PrometheusError {
 
 /** Error messages of all backends. The first match wins. If there is none, the status decides. */
 const failureTexts: readonly (readonly [RegExp, FailureKind])[] = [
+  // VictoriaMetrics, with status 503.
+  [/-denyQueriesOutsideRetention/, 'too_old'],
   // `promql/engine.go` and `web/api/v1/api.go` of Prometheus, which Thanos and Mimir embed.
   [/too many samples|exceeded maximum resolution of/, 'too_large'],
   [/query timed out|context deadline exceeded|timeout exceeded/, 'timeout'],
@@ -150,7 +184,25 @@ const kindOfStatus: Readonly<Record<number, FailureKind>> = {
 export function answerFailure(status: number, text: string, waitMs?: number): QueryFailure {
   const kind = failureTexts.find(([pattern]) => pattern.test(text))?.[1] ?? kindOfStatus[status];
   const said = text === '' ? 'without a message' : `"${text}"`;
-  return new QueryFailure(kind ?? 'backend_failed', `the backend answered ${status} ${said}`, { waitMs });
+  return new QueryFailure(kind ?? 'backend_failed', `the backend answered ${status} ${said}`, {
+    waitMs,
+    limit: timeLimitIn(text),
+  });
+}
+
+/** Without a unit, VictoriaMetrics counts months of 31 days. */
+const retentionUnitsMs: Readonly<Record<string, number>> = {
+  h: hourMs,
+  d: dayMs,
+  w: 7 * dayMs,
+  y: 365 * dayMs,
+};
+
+function timeLimitIn(text: string): TimeLimit | undefined {
+  // Mimir, Cortex and Thanos Query Frontend share these words.
+  if (/query time range exceeds/.test(text)) return { isOfLength: true };
+  const [, amount, unit = ''] = /-retentionPeriod=([\d.]+)([a-zM]?)\b/.exec(text) ?? [];
+  return amount ? { retentionMs: Number(amount) * (retentionUnitsMs[unit] ?? 31 * dayMs) } : undefined;
 }
 
 const kindOfCode: readonly (readonly [RegExp, FailureKind])[] = [

@@ -2,6 +2,7 @@ import pLimit from 'p-limit';
 import { type Logger, silentLogger } from '../foundation/logger.ts';
 import { type RowReader, readSample, readSampleSharing, readSeries } from './answer-reader.ts';
 import { createAnswerSizes } from './answer-sizes.ts';
+import { nameBackend } from './backend-name.ts';
 import { unwanted } from './cancellation.ts';
 import type { Answer, PrometheusClient, QueryObserver, Sample, Series } from './client.ts';
 import { clockAhead } from './clock-difference.ts';
@@ -17,6 +18,8 @@ import { queryRequest, urlPrefix } from './query-request.ts';
 import { readResponse } from './response.ts';
 import { withRetries } from './retries.ts';
 import { concurrencyOf, type PrometheusSettings } from './settings.ts';
+import { withinStoreLimits } from './store-limits.ts';
+import type { HttpResponse } from './transport.ts';
 
 interface Call<Row> {
   readonly id: string;
@@ -26,6 +29,7 @@ interface Call<Row> {
   readonly signal: AbortSignal | undefined;
   readonly isHistory: boolean;
   readonly allowsDownsampled: boolean | undefined;
+  readonly failsIfBusy: boolean | undefined;
 }
 
 export interface ClientOptions {
@@ -41,6 +45,8 @@ export interface ClientOptions {
 
 /** Keeps connections open until `close()`. Running queries then fail as `canceled`. */
 export interface HttpPrometheusClient extends PrometheusClient {
+  /** Returns the kind of the store, in words. */
+  backendName(): Promise<string>;
   close(): void;
 }
 
@@ -75,7 +81,7 @@ function createClient(
   const prefix = urlPrefix(settings);
   const dialect = createDialect(settings);
   const connection = createConnection(settings, socketPath);
-  const limit = pLimit(concurrencyOf(settings));
+  const inTurn = pLimit(concurrencyOf(settings));
   const underWay = new Set<AbortController>();
   const sizes = createAnswerSizes();
   let isClosed = false;
@@ -107,6 +113,7 @@ function createClient(
       signal,
       timeoutMs,
       delaysMs: retryDelaysMs,
+      failsIfBusy: call.failsIfBusy,
       mayBackOff: () => !isThrottled,
       onRetry: ({ kind, message }, delayMs) =>
         logger.debug({ query: call.id, kind, delayMs }, `retried: ${message}`),
@@ -135,10 +142,13 @@ function createClient(
       return answer;
     } catch (error) {
       if (call.signal?.reason !== unwanted) report('failed');
-      const { kind, message, remedy: generalRemedy } = requestFailure(error);
-      if (kind === 'rate_limited') isThrottled = true;
+      const { kind, message, remedy: generalRemedy, waitMs, limit } = requestFailure(error);
+      if (kind === 'rate_limited' && !call.failsIfBusy) isThrottled = true;
       const remedy = kind === 'unauthorized' ? deniedRemedy(settings) : generalRemedy;
-      throw new PrometheusError({ kind, message, remedy }, { id: call.id, url: shownAs ?? prefix });
+      throw new PrometheusError(
+        { kind, message, remedy, waitMs, limit },
+        { id: call.id, url: shownAs ?? prefix },
+      );
     } finally {
       clearTimeout(timer);
       call.signal?.removeEventListener('abort', cancel);
@@ -146,18 +156,26 @@ function createClient(
     }
   }
 
-  return {
-    instant({ id, query, timeMs, signal, names, isHistory = false, allowsDownsampled }) {
+  function askStores(): Promise<HttpResponse> {
+    const signal = AbortSignal.timeout(timeoutMs);
+    const stores = queryRequest({ ...settings, prometheusHttpMethod: 'GET' }, 'stores', {});
+    const once = async (credential?: Credential): Promise<HttpResponse> =>
+      (await connection.send(stores, credential, signal)).response;
+    return login === undefined ? once() : login.use(once, signal);
+  }
+
+  const queries: PrometheusClient = {
+    instant({ id, query, timeMs, signal, names, isHistory = false, allowsDownsampled, failsIfBusy }) {
       const readRow = names === undefined ? readSample : readSampleSharing(names);
       const parameters = { query, time: seconds(timeMs) };
-      return limit(() =>
-        ask({ id, path: 'query', parameters, readRow, signal, isHistory, allowsDownsampled }),
+      return inTurn(() =>
+        ask({ id, path: 'query', parameters, readRow, signal, isHistory, allowsDownsampled, failsIfBusy }),
       );
     },
-    range({ id, query, startMs, endMs, stepMs, signal, allowsDownsampled }) {
+    range({ id, query, startMs, endMs, stepMs, signal, allowsDownsampled, failsIfBusy }) {
       const times = { start: seconds(startMs), end: seconds(endMs), step: seconds(stepMs) };
       const parameters = { query, ...times };
-      return limit(() =>
+      return inTurn(() =>
         ask({
           id,
           path: 'query_range',
@@ -166,9 +184,14 @@ function createClient(
           signal,
           isHistory: true,
           allowsDownsampled,
+          failsIfBusy,
         }),
       );
     },
+  };
+  return {
+    ...withinStoreLimits(queries),
+    backendName: () => nameBackend(settings, askStores),
     close() {
       isClosed = true;
       for (const abort of underWay) abort.abort('canceled');

@@ -2,7 +2,7 @@
  * Range queries that end at any time. Thanos Query Frontend rounds start and end down to the step by default
  * (`step_align.go`), and Mimir can. So only multiples of the step are requested, and the end is an instant query.
  */
-import type { PrometheusClient, RangeQuery, Sample, Series } from './client.ts';
+import type { PrometheusClient, RangeQuery, Series } from './client.ts';
 
 export type Steps = Pick<RangeQuery, 'startMs' | 'endMs' | 'stepMs'>;
 
@@ -29,18 +29,19 @@ export async function rangeUntil(client: PrometheusClient, range: RangeQuery): P
     whole.startMs > whole.endMs ? undefined : client.range({ ...range, ...whole }),
     whole.endMs === endMs ? undefined : client.instant({ id, query, timeMs: endMs, signal, isHistory: true }),
   ]);
-  return withLatest(past?.rows ?? [], latest?.rows ?? [], endMs);
+  const lastPoints = latest?.rows.map(({ labels, value }) => ({ labels, timesMs: [endMs], values: [value] }));
+  return joinSeries(past?.rows ?? [], lastPoints ?? []);
 }
 
-/** Adds the latest value to each series. */
-function withLatest(past: readonly Series[], latest: readonly Sample[], timeMs: number): readonly Series[] {
-  if (latest.length === 0) return past;
+/** Adds the newer points to each series. */
+export function joinSeries(older: readonly Series[], newer: readonly Series[]): readonly Series[] {
+  if (newer.length === 0) return older;
   // A frontend may write the labels of the two answers in different orders.
-  const keyOf = ({ labels }: Pick<Sample, 'labels'>): string => JSON.stringify(Object.entries(labels).sort());
-  const all = new Map(past.map((one) => [keyOf(one), one]));
-  for (const sample of latest) {
-    const { labels = sample.labels, timesMs = [], values = [] } = all.get(keyOf(sample)) ?? {};
-    all.set(keyOf(sample), { labels, timesMs: [...timesMs, timeMs], values: [...values, sample.value] });
+  const keyOf = ({ labels }: Series): string => JSON.stringify(Object.entries(labels).sort());
+  const all = new Map(older.map((one) => [keyOf(one), one]));
+  for (const one of newer) {
+    const { labels = one.labels, timesMs = [], values = [] } = all.get(keyOf(one)) ?? {};
+    all.set(keyOf(one), { labels, timesMs: timesMs.concat(one.timesMs), values: values.concat(one.values) });
   }
   return [...all.values()];
 }

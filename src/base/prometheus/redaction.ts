@@ -1,6 +1,7 @@
 import { bytesOf, layersOf } from './escapes.ts';
 
-const longestErrorText = 500;
+/** A long text keeps this much of each end, because VictoriaMetrics names the cause after the whole query. */
+const keptLength = 250;
 const longestSearchedText = 64 * 1024;
 /** Shorter secrets are not redacted, because replacing them would make texts unreadable. */
 const shortestSecret = 4;
@@ -26,7 +27,7 @@ export function redaction(sent: readonly string[]): Redaction {
     pieces ??= new Set(sent.flatMap(secretsIn).flatMap(formsOf).flatMap(piecesOf));
     const cleared = withoutPieces(text.slice(0, longestSearchedText), pieces);
     const line = cleared.replace(/[\p{Cc}\s]+/gu, ' ').trim();
-    return line.length > longestErrorText ? `${line.slice(0, longestErrorText)}…` : line;
+    return line.length > 2 * keptLength ? `${line.slice(0, keptLength)}…${line.slice(-keptLength)}` : line;
   };
 }
 

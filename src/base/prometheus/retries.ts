@@ -1,11 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { isRetryable, QueryFailure, requestFailure } from './failures.ts';
+import { isBusy, isRetryable, QueryFailure, requestFailure } from './failures.ts';
 
 interface Retrying {
   /** Aborted with the reason `timeout` after `timeoutMs`. */
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
   readonly delaysMs: readonly number[];
+  readonly failsIfBusy: boolean | undefined;
   /** Returns false once a query has failed despite backing off, so that later queries don't each wait as long again. */
   mayBackOff(): boolean;
   onRetry(failure: QueryFailure, delayMs: number): void;
@@ -27,6 +28,7 @@ export async function withRetries<Result>(
     } catch (error) {
       // If a retry times out, the error also names the failure that caused the retry.
       const failure = signal.aborted ? endedBy(retrying, retryNote) : requestFailure(error);
+      if (retrying.failsIfBusy && isBusy(failure)) throw failure;
       if (failure.kind === 'rate_limited' && !retrying.mayBackOff()) throw failure;
       const ownDelayMs = delaysMs[attempt] ?? throttledDelayMs(failure, delaysMs, attempt, deadlineMs);
       if (ownDelayMs === undefined || !isRetryable(failure)) throw failure;

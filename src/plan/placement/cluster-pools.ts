@@ -8,7 +8,7 @@ import { taintText } from '../../rank/cluster/pools/pools.ts';
 import type { PastPool } from '../../rank/ledger/pool-week.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
-import { earlierPeakOf } from './earlier-usage.ts';
+import { type EarlierUsage, earlierUsageOf } from './earlier-usage.ts';
 import { isCordoned, isReserved, type NodePool, nodePools } from './node-pools.ts';
 import { isUnbroken, type Moment, momentsOf, sumMoments, withAddedRequests } from './pool-moments.ts';
 import { presentOf, total } from './pool-sums.ts';
@@ -24,12 +24,10 @@ interface PoolPast {
   readonly withRaises: readonly Moment[];
 }
 
-export interface Pool extends NodePool, PoolPast {
+export interface Pool extends NodePool, PoolPast, EarlierUsage {
   readonly now: Moment;
   /** The moments of the pools that it replaced. */
   readonly inherited: readonly Moment[];
-  /** Its highest usage before the window, if that is higher than any in it. */
-  readonly earlierPeak: Moment | undefined;
   readonly isTainted: boolean;
   readonly isAutoscaled: boolean;
   /** True if the pool had more pods at some time. */
@@ -102,16 +100,15 @@ export function clusterPools(all: readonly RankedNode[], facts: PoolFacts): Clus
       now,
       wasBusier,
       inherited: sumMoments(replaced.map((other) => other.past.filter(({ atMs }) => atMs < sinceMs))),
-      earlierPeak:
-        typeof poolDays === 'object' && !isAutoscaled
-          ? earlierPeakOf({ ...pool, now }, poolDays, {
-              taints: nodes.map(taintsOf),
-              pools: current.map(({ name }) => name),
-              clusters: [...(week?.pools ?? [])].flatMap(([name, ofCluster]) =>
-                isLiving(ofCluster, nowMs) ? name : [],
-              ),
-            })
-          : undefined,
+      ...(typeof poolDays === 'object' &&
+        !isAutoscaled &&
+        earlierUsageOf({ ...pool, now }, poolDays, {
+          taints: nodes.map(taintsOf),
+          pools: current.map(({ name }) => name),
+          clusters: [...(week?.pools ?? [])].flatMap(([name, ofCluster]) =>
+            isLiving(ofCluster, nowMs) ? name : [],
+          ),
+        })),
       isTainted: nodes.every(taintsOf),
       isReserved: nodes.every(isReserved) && (nodes.every(isForSystem) || !wasBusier),
       isYoung,

@@ -23,8 +23,14 @@ interface Names {
   readonly clusters: readonly string[];
 }
 
-/** Returns the moment of the pool's highest usage on earlier days, if that is higher than any in the window. */
-export function earlierPeakOf(pool: PoolToday, all: readonly PoolDay[], today: Names): Moment | undefined {
+export interface EarlierUsage {
+  /** The pool's highest usage before the window, if that is higher than any in it. */
+  readonly earlierPeak?: Moment | undefined;
+  /** On how many days its usage is known, the window included. It is set if the earlier weeks were read. */
+  readonly knownDays?: number | undefined;
+}
+
+export function earlierUsageOf(pool: PoolToday, all: readonly PoolDay[], today: Names): EarlierUsage {
   const cluster = pool.nodes[0]?.node.cluster ?? '';
   const ofCluster = withPredecessors(all, 'cluster', cluster, (one) => !today.clusters.includes(one.cluster));
   const days = withPredecessors(
@@ -47,7 +53,12 @@ export function earlierPeakOf(pool: PoolToday, all: readonly PoolDay[], today: N
       .map((one) => ({ ...one, nodes: Math.min(one.nodes, pool.now.nodes) }))
       .reduce((most, one) => (one.usedBytes > most.usedBytes ? one : most), pool.now);
   const peak = highest(earlier);
-  return peak.usedBytes > highest(pool.measured).usedBytes ? peak : undefined;
+  const dates = new Set([...days, ...pool.measured].map(({ atMs }) => dayAt(atMs)));
+  return {
+    earlierPeak: peak.usedBytes > highest(pool.measured).usedBytes ? peak : undefined,
+    // The first date and the last make up one day.
+    knownDays: Math.max(1, dates.size - 1),
+  };
 }
 
 /** The days of a cluster or pool, and all days of those that it may have replaced, unless it ran alongside them all along. */
@@ -73,7 +84,7 @@ function withPredecessors(
  */
 export function withRoomForEarlierPeak(
   removal: Removal,
-  pool: PoolToday & { readonly earlierPeak: Moment | undefined },
+  pool: PoolToday & EarlierUsage,
   nodes: readonly ModelNode[],
 ): Removal {
   const { earlierPeak: peak, now } = pool;

@@ -19,7 +19,7 @@ export type InputRow = Pick<InputReport, 'source' | 'series' | 'coverage' | 'isR
   readonly outcome: InputOutcome;
 };
 export type SourceReport = Pick<CheckReport, 'runningPods' | 'nodes' | 'findings'> &
-  Partial<Pick<CheckReport, 'collector' | 'settings' | 'storeLagSeconds'>> & {
+  Partial<Pick<CheckReport, 'collector' | 'settings' | 'storeLagSeconds' | 'backend' | 'storedDays'>> & {
     readonly inputs: readonly InputRow[];
   };
 

@@ -41,6 +41,7 @@ import { findHistoryLimits } from './history.ts';
 import { findNewerKubelets } from './kubelet-versions.ts';
 import { notChecked } from './not-checked.ts';
 import { countCovered, reportSources } from './sources.ts';
+import { countStoredDays, shortLookBack } from './stored-days.ts';
 import { checkLabels, findUnexportedLabels } from './workload-labels.ts';
 
 export type CheckReport = Awaited<ReturnType<typeof checkInputs>>;
@@ -55,7 +56,11 @@ export async function checkInputs(
   given: Probing,
   settings: JoinSettings &
     Pick<RefreshParts, 'kubeletThresholds'> &
-    Pick<LabelSettings, 'teamLabel'> & { readonly windowMs?: number },
+    Pick<LabelSettings, 'teamLabel'> & {
+      readonly windowMs?: number;
+      readonly lookBackMs?: number;
+      readonly backendName?: string | undefined;
+    },
   threshold: MemoryThreshold,
   listsSources = false,
 ) {
@@ -117,11 +122,18 @@ export async function checkInputs(
   ];
   const isWorthSearching = running.length > 0 && causes.length === 0;
   const factFailures: Finding[] = [];
-  const [uncheckedFacts, ...missing] = isWorthSearching
+  const { lookBackMs } = settings;
+  const [uncheckedFacts, storedDays, ...missing] = isWorthSearching
     ? await Promise.all([
         findUnchecked(probing, settings.windowMs ?? 7 * dayMs, running).catch((error: unknown) => {
           factFailures.push(...notChecked('facts', 'the facts of a review')(error));
         }),
+        lookBackMs === undefined
+          ? undefined
+          : countStoredDays(probing, lookBackMs).catch((error: unknown) => {
+              factFailures.push(...notChecked('look_back', 'the days in the store')(error));
+              return undefined;
+            }),
         findMissingMetrics(probing, collected, collector).catch(notChecked('metrics', 'optional metrics')),
         findHistoryLimits(probing, collector),
         findUnexportedLabels(probing).catch(notChecked('labels', 'pod labels')),
@@ -140,6 +152,7 @@ export async function checkInputs(
     ...findNewerKubelets(cluster.nodes),
     ...(kubelets === undefined ? [] : thresholdProblems(kubelets, cluster.nodes).map(problemFinding)),
     ...missing.flat(),
+    ...(storedDays === undefined ? [] : shortLookBack(storedDays, lookBackMs ?? 0)),
     ...factFailures,
   ];
   const isFixedBySettings = ({ missingMetrics = [] }: Pick<Finding, 'missingMetrics'>): boolean =>
@@ -171,6 +184,10 @@ export async function checkInputs(
     runningPods: knownPods?.length,
     nodes: knownNodes?.length,
     collector: collector?.name,
+    /** The kind of the store, in words. */
+    backend: settings.backendName,
+    /** How many days of the look-back the store has; undefined = unknown. */
+    storedDays,
     /** The age of the store's newest samples; undefined = unknown. */
     storeLagSeconds: lagSeconds(lag),
     /** A warning about what the series cannot show even if all inputs are complete. */

@@ -25,7 +25,7 @@ export function portForwardStep(
   const needsTenant = dialect === 'mimir' && source.config.prometheusTenant === undefined;
   const variables = sentences(
     `EVICTRANK_PROMETHEUS_URL=${url}`,
-    dialect !== 'prometheus' && `EVICTRANK_PROMETHEUS_DIALECT=${dialect}`,
+    dialect !== 'auto' && dialect !== 'prometheus' && `EVICTRANK_PROMETHEUS_DIALECT=${dialect}`,
     needsTenant && `EVICTRANK_PROMETHEUS_TENANT=${defaultMimirTenant}`,
     // With a URL, PriorityClasses are read from the cluster only if this setting is on.
     'EVICTRANK_KUBERNETES_PRIORITY_CLASSES=true',

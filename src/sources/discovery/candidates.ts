@@ -136,7 +136,8 @@ export async function namedCandidate(
       remedy: `write --prometheus.service=${namespace}/${name}:PORT`,
     });
   }
-  const dialect = configured === 'prometheus' ? (recognized?.dialect ?? configured) : configured;
+  const isOpen = configured === 'auto' || configured === 'prometheus';
+  const dialect = isOpen ? (recognized?.dialect ?? configured) : configured;
   const kind = [recognized, ...products].find((one) => one?.dialect === dialect);
   return {
     namespace,

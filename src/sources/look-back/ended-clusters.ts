@@ -16,7 +16,7 @@ import {
   quoteRegex,
 } from '../../base/prometheus/promql.ts';
 import { nodeIdentity } from '../../rank/inputs/audit/renamed-clusters.ts';
-import { askDownsampled, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { askDownsampled, askInPeriods, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { acrossClusters, narrow, type QueryScope, series } from '../../rank/inputs/queries/scope.ts';
 import { type SlotRange, slotMs, weeksIn } from '../../rank/inputs/queries/slots.ts';
 
@@ -69,16 +69,23 @@ export async function findEarlierNames(
     : [...(await ask(timeOf(nodes()), question.timeMs)).keys()];
   const unselected = living.filter((name) => !selectsName(matchers, label, name));
   const weeks = await Promise.all(
-    weeksIn(slots).map(({ first, last }) => {
-      const range = formatDuration((last - first + 1) * slotMs);
-      // This reads no samples if there is no other name.
-      const others = timeOf(overRange(nodesExcept(living), range));
-      const firstHours = `min_over_time(${timeOf(nodesExcept(unselected))}[${range}:1h])`;
-      const query = living.length > 1 ? `${firstHours} or ${others}` : others;
-      return ask(query, Math.min(question.timeMs, last * slotMs));
-    }),
+    weeksIn(slots).map((week) =>
+      askInPeriods(week, ({ first, last }) => {
+        const range = formatDuration((last - first + 1) * slotMs);
+        // This reads no samples if there is no other name.
+        const others = timeOf(overRange(nodesExcept(living), range));
+        const firstHours = `min_over_time(${timeOf(nodesExcept(unselected))}[${range}:1h])`;
+        const query = living.length > 1 ? `${firstHours} or ${others}` : others;
+        return ask(query, Math.min(question.timeMs, last * slotMs));
+      }),
+    ),
   );
-  const firstMs = new Map(weeks.toReversed().flatMap((week) => [...week]));
+  const firstMs = new Map(
+    weeks
+      .flat()
+      .toReversed()
+      .flatMap((week) => [...week]),
+  );
   // Nothing came before a name that is as old as the period or the store.
   const startMs = Math.max(
     (slots.first - 1) * slotMs + hourMs,

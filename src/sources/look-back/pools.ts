@@ -1,8 +1,11 @@
-/** Reads the highest usage of pools on the days before the window. A day that is over is read only once. */
+/** Reads the highest usage of pools on the days before the window. A whole day with series is read only once. */
 
 import pLimit from 'p-limit';
 import { openSelector } from '../../base/config/cluster-selector.ts';
 import { dayMs, hourMs } from '../../base/foundation/time.ts';
+import { allowingDownsampled } from '../../base/prometheus/downsampling.ts';
+import { forHistory } from '../../base/prometheus/history-client.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { NodeTraits } from '../../rank/cluster/pools/pools.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { slotAt } from '../../rank/inputs/queries/slots.ts';
@@ -40,7 +43,11 @@ export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly
     last: dayAt(Math.min(timeMs, timeMs - windowMs + longestUseMs)),
   };
   for (const day of known.keys()) if (day < wanted.first || day * dayMs > timeMs - hourMs) known.delete(day);
-  const due = hoursIn(wanted).filter((day) => !known.has(day));
+  // The store may still get a day that had no series, and with it the rest of the days next to it.
+  const due = hoursIn(wanted).filter(
+    (day) => !known.has(day) || [day - 1, day, day + 1].some((near) => known.get(near)?.length === 0),
+  );
+  const client = allowingDownsampled(forHistory(question.client));
   const { labels, matchers } = question.scope;
   const { isNarrowed } =
     openSelector({ clusterLabel: labels.ksm.cluster, prometheusSelector: matchers }) ?? {};
@@ -53,17 +60,23 @@ export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly
     const endMs = Math.min(timeMs, days.last * dayMs);
     const period = { timeMs: endMs, windowMs: endMs - (days.first - 1) * dayMs };
     const weeks = scopes.map((scope) =>
-      readPoolUsage({ ...question, ...period, scope, week: createNodeWeek() }, nodes, traits),
+      readPoolUsage({ ...question, ...period, client, scope, week: createNodeWeek() }, nodes, traits),
     );
     const found = (await Promise.all(weeks)).flatMap(poolDaysOf);
     for (const day of hoursIn(days))
       known.set(
         day,
-        found.filter(({ atMs }) => dayAt(atMs) === day),
+        highestOf([...(known.get(day) ?? []), ...found.filter(({ atMs }) => dayAt(atMs) === day)]),
       );
   });
   const days = hoursIn(wanted).flatMap((day) => known.get(day) ?? []);
   return names === undefined ? days : withLeftNames(days, names, clusters);
+}
+
+/** The highest of each pool. A day that is read again may have lost its first hours to the store's retention. */
+function highestOf(days: readonly PoolDay[]): PoolDay[] {
+  const ascending = days.toSorted((a, b) => a.usedBytes - b.usedBytes);
+  return [...new Map(ascending.map((day) => [joinKey(day.cluster, day.pool), day])).values()];
 }
 
 /** Gives each cluster the days under a name that it has left. Later days under that name belong only to the cluster that kept it. */

@@ -20,7 +20,7 @@ import {
   nodeRequestSources,
   nodeUsageSources,
 } from '../../rank/inputs/pools/pool-queries.ts';
-import { askHistoryInParts, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { askHistoryInParts, askInPeriods, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';
 import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { NodeSeries } from '../../rank/ledger/node-week.ts';
@@ -189,8 +189,11 @@ async function askNodeNames(
 ): Promise<(labels: Labels) => readonly string[]> {
   const { week, scope, hours } = question;
   const { ksm, cadvisor } = scope.labels;
-  const atEnd = { ...question, timeMs: Math.min(question.timeMs, hours.last * hourMs) };
-  const hosts = await askSamples('pool_week', hostsQuery(scope, `${hours.last - hours.first + 1}h`), atEnd);
+  const periods = await askInPeriods(hours, ({ first, last }) => {
+    const atEnd = { ...question, timeMs: Math.min(question.timeMs, last * hourMs) };
+    return askSamples('pool_week', hostsQuery(scope, `${last - first + 1}h`), atEnd);
+  });
+  const hosts = periods.flat();
   const addressOf = (key: string): string => week.nodes.get(key)?.life?.traits?.address ?? '';
   const info = nodes.map(({ key, labels }) => ({
     labels: { ...labels, internal_ip: addressOf(key) },

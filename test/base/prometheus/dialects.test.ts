@@ -11,7 +11,7 @@ test('sends all parameters in the URL with GET', async () => {
     {
       method: 'GET',
       body: '',
-      path: '/api/v1/query?key=1&query=a%20%2B%20b&time=1700000000.123&timeout=30000ms&stats=all',
+      path: '/api/v1/query?key=1&query=a%20%2B%20b&time=1700000000.123&timeout=30000ms&stats=all&partial_response=false&max_source_resolution=1s',
     },
   ]);
 });
@@ -34,6 +34,7 @@ test('stops sending a parameter that the backend rejects', async () => {
 test.each([
   ['stats', 2],
   ['dedup', 1],
+  ['max_source_resolution', 1],
 ])('gives up if the backend always complains about %s', async (name, count) => {
   const { url, requests } = await startWireServer((response) =>
     sendJson(response, { error: `unknown parameter "${name}"` }, 400),
@@ -49,8 +50,33 @@ const parametersFor = (url: string, dialect: string, query: Record<string, strin
     loadConfig({ flags: { 'prometheus.url': url, 'prometheus.dialect': dialect }, environment: {} }),
   ).complete(query);
 
+test.each([
+  ['auto', '5m'],
+  ['thanos', '5m'],
+  ['prometheus', null],
+] as const)('with the dialect %s, asks for the resolution %s', async (prometheusDialect, resolution) => {
+  const { url, requests } = await startWireServer((response) => sendJson(response, ONE_SAMPLE));
+  await clientFor(url, { prometheusDialect }).instant({ ...QUERY, allowsDownsampled: true });
+  expect(requests.map(({ form }) => form.get('max_source_resolution'))).toEqual([resolution]);
+});
+
+test.each([
+  ['auto', 200, { store: [{ name: 'store:10901' }] }, 'Thanos'],
+  ['auto', 200, { resultType: 'vector', result: [] }, 'Prometheus or a compatible store'],
+  ['auto', 404, undefined, 'Prometheus or a compatible store'],
+  ['mimir', 200, { store: [] }, 'Mimir or Cortex'],
+] as const)(
+  'with the dialect %s and the stores %i %j, names %s',
+  async (prometheusDialect, status, data, name) => {
+    const { url } = await startWireServer((response) =>
+      sendJson(response, { status: 'success', data }, status),
+    );
+    expect(await clientFor(url, { prometheusDialect }).backendName()).toBe(name);
+  },
+);
+
 test('has only documented parameters for Google', () => {
-  const parameters = parametersFor('https://monitoring.googleapis.com/v1', 'prometheus', {
+  const parameters = parametersFor('https://monitoring.googleapis.com/v1', 'auto', {
     query: 'up',
     time: '1',
   });

@@ -164,7 +164,7 @@ test.each<Case>([
     name: 'a long error text is cut to one line',
     answer: plain(500, `first\n\tsecond ${'x'.repeat(2_000)}`),
     kind: 'backend_failed',
-    message: /answered 500 "first second x[^\n]{1,500}…"$/,
+    message: /answered 500 "first second x{1,250}…x{250}"$/,
   },
   {
     name: 'a failed remote read of Prometheus is a partial response',

@@ -30,6 +30,8 @@ test('sends an instant query as a POST form, with the path prefix', async () => 
     time: '1700000000.123',
     timeout: '30000ms',
     stats: 'all',
+    partial_response: 'false',
+    max_source_resolution: '1s',
   });
 });
 

@@ -229,6 +229,8 @@ export interface Removal {
   readonly undecided?: readonly string[] | undefined;
   /** The workload whose peak gets room without a patch, if no node can be removed only because of that. */
   readonly keptFor?: string | undefined;
+  /** The offer leaves room for the highest usage of this many days. */
+  readonly knownDays?: number | undefined;
   /** Set if the usage of a day before the window keeps nodes that could go otherwise. */
   readonly earlierPeak?: { readonly usedBytes: number; readonly atMs: number; readonly keptNodes: number };
   /** How many nodes the pool had in the rehearsal, without the drained ones. */

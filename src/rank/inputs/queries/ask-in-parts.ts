@@ -1,6 +1,7 @@
+import type { HourRange } from '../../../base/foundation/time.ts';
 import type { PrometheusClient, Sample } from '../../../base/prometheus/client.ts';
 import { allowingDownsampled } from '../../../base/prometheus/downsampling.ts';
-import { isTimeout, isTooLarge } from '../../../base/prometheus/failures.ts';
+import { isTimeout, isTooLarge, isTooLong } from '../../../base/prometheus/failures.ts';
 import { labelMatcher, quoteRegex } from '../../../base/prometheus/promql.ts';
 import type { QueryScope } from './scope.ts';
 
@@ -95,6 +96,25 @@ export function askHistoryInParts<Row>(
   ask: (matchers: readonly string[]) => Promise<readonly Row[]>,
 ): Promise<readonly Row[]> {
   return askInParts(label, ask, historySplits());
+}
+
+/**
+ * Asks an instant query about a period of hours or slots, and about its halves if the store refuses that length. Returns the answers,
+ * oldest first.
+ * @throws PrometheusError
+ */
+export async function askInPeriods<Answer>(
+  { first, last }: HourRange,
+  ask: (period: HourRange) => Promise<Answer>,
+): Promise<Answer[]> {
+  try {
+    return [await ask({ first, last })];
+  } catch (error) {
+    if (!isTooLong(error) || first === last) throw error;
+    const middle = Math.floor((first + last) / 2);
+    const older = await askInPeriods({ first, last: middle }, ask);
+    return older.concat(await askInPeriods({ first: middle + 1, last }, ask));
+  }
 }
 
 /** Most queries repeat the names up to four times, and VictoriaMetrics rejects queries over 16 KiB. */

@@ -123,9 +123,10 @@ async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
   const ended = Math.min(slots.last, Math.floor(timeMs / slotMs));
   const text = (rangeMs: number): string => peakQuery(question, scope, formatDuration(rangeMs));
   const [startMs, endMs] = [slots.first * slotMs, ended * slotMs];
+  // If the store moves the steps, only a further one shows a pod that ran in nothing but the last hours (see store-limits.ts).
+  const steps = { startMs, endMs: endMs + slotMs <= timeMs ? endMs + slotMs : endMs, stepMs: slotMs };
   const [range, running] = await Promise.all([
-    startMs <= endMs &&
-      client.range({ id, query: text(slotMs), startMs, endMs, stepMs: slotMs, allowsDownsampled }),
+    startMs <= endMs && client.range({ id, query: text(slotMs), ...steps, allowsDownsampled }),
     ended < slots.last &&
       forHistory(client).instant({ id, query: text(timeMs % slotMs), timeMs, allowsDownsampled }),
   ]);
@@ -133,7 +134,12 @@ async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
   const latest = running
     ? running.rows.map(({ labels, value }) => ({ labels, timesMs, values: [value] }))
     : [];
-  return range ? range.rows.concat(latest) : latest;
+  return range ? range.rows.flatMap((row) => pointsUntil(row, ended)).concat(latest) : latest;
+}
+
+function pointsUntil({ labels, timesMs, values }: Series, lastSlot: number): Series[] {
+  const length = timesMs.findLastIndex((timeMs) => Math.round(timeMs / slotMs) <= lastSlot) + 1;
+  return length === 0 ? [] : [{ labels, timesMs: timesMs.slice(0, length), values: values.slice(0, length) }];
 }
 
 /** The pattern of an end is long, so a query has only that of most workloads, and takes any end for the others. */

@@ -183,8 +183,10 @@ function offerText(
   if (later === 0) return undefined;
   const bytes = sumOf(({ afterPlanBytes }) => afterPlanBytes);
   const cost = priceText ? `, which costs ${priceText(bytes)}` : '';
-  const saving = `${later > 1 ? `The ${later} nodes have` : 'That node has'} ${size(bytes)}${cost}.`;
   const shrinking = pools.filter(({ removal }) => removal?.afterPlan.length);
+  const days = shrinking.flatMap(({ removal }) => removal?.knownDays ?? []);
+  const covered = days.length > 0 ? ` The offer covers ${count(Math.min(...days), 'day')}.` : '';
+  const saving = `${later > 1 ? `The ${later} nodes have` : 'That node has'} ${size(bytes)}${cost}.${covered}`;
   const openNodes = nodes - pools.flatMap(({ drainedNodes = [] }) => drainedNodes).length;
   const amount = namesPools
     ? `${count(now || later, 'node')} from ${namesOf(shrinking)}`

@@ -111,6 +111,8 @@ async function checkMetrics(given: CheckOptions, context: CommandContext): Promi
         podSpecs,
         teamLabel: config.teamLabel,
         windowMs: config.windowMs,
+        lookBackMs: Math.max(config.reviewLookBackMs, config.windowMs),
+        backendName: await backend.backendName?.(),
       },
       source.config.kubeletMemoryThreshold,
       given.output === 'json' || given.output === 'yaml',

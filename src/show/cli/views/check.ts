@@ -88,6 +88,7 @@ export function reportText(
   const source = collector === undefined ? '' : `, collected by ${collector}`;
   const lines = [
     bold(`${sizeText(report)}${source}`),
+    ...storeLines(report, layout),
     ...inputLines(inputs, layout),
     '',
     ...section(red('Problems: ranks are wrong or missing'), problems, layout),
@@ -152,6 +153,14 @@ function section(title: string, findings: readonly Finding[], layout: Layout): s
     ]),
     '',
   ];
+}
+
+function storeLines({ backend, storedDays, findings }: SourceReport, layout: Layout): string[] {
+  if (backend === undefined) return [];
+  // A note says so if the store has fewer days.
+  const isWhole = storedDays !== undefined && findings.every(({ subject }) => subject !== 'look_back');
+  const days = isWhole ? ` It has all ${count(storedDays, 'day')} that a lower request should cover.` : '';
+  return wrap(`The backend is ${backend}.${days}`, layout);
 }
 
 function sizeText({ runningPods, nodes, storeLagSeconds }: SourceReport): string {

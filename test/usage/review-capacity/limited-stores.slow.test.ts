@@ -1,0 +1,157 @@
+/** A store that hides, refuses or moves its earlier weeks gives the same cuts and offers as one that doesn't. Amounts are in MiB. */
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { dayMs, hourMs, mi } from '../../../demo/cluster/units.ts';
+import { longestRangeMs } from '../../../src/base/prometheus/store-limits.ts';
+import { sendJson, startWireServer } from '../../base/prometheus/wire-server.ts';
+import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
+import { commandOutput, type ReviewJson } from '../../support/review.ts';
+import { hasThanos, startDownsampledThanos } from '../../support/thanos.ts';
+import { startVictoriaMetricsWith } from '../../support/victoriametrics.ts';
+import { ago, nowMs, release, storeOf, surge } from './month.ts';
+
+const nodes = ['n1', 'n2', 'n4', 'n5', 'n6', 'n7'];
+const batch = [{ request: mi(1024), limit: mi(12_000), usage: mi(7000) }];
+const pods = [
+  release('billing/ledger', surge(900, 3400, 19)),
+  release('shop/web', 500, { node: 'n2' }),
+  ...nodes.map((node) => release('payroll/batch', 0, { node, from: 17, to: 16, containers: batch })),
+];
+const cluster = (from: number, to = 0) =>
+  storeOf({ labels: { cluster: 'prod' }, pods, nodes, nodeGi: 16, from, to });
+
+const run = async (url: string, ...args: string[]) =>
+  (await commandOutput(nowMs, [...args, `--prometheus.url=${url}`])).replace(/\s+/g, ' ');
+
+async function advice(url: string, ...flags: string[]) {
+  const { workloads, capacity }: ReviewJson = JSON.parse(await run(url, 'review', '-o', 'json', ...flags));
+  const [ledger, web] = ['ledger', 'web'].map(
+    (name) => Number(workloads.find(({ workload }) => workload === name)?.recommendedRequestBytes) / mi(1),
+  );
+  return { ledger, web, nodes: capacity?.[0]?.pools[0]?.removableNodesAfterPlan.length };
+}
+const withPeaks = { ledger: 3776, web: 576, nodes: 2 };
+const withoutPeaks = { ledger: 1008, web: 576, nodes: 4 };
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  prometheus = await startPrometheusWith(cluster(22), { blockDays: 80 });
+});
+afterAll(() => prometheus?.stop());
+
+interface Times {
+  readonly form: URLSearchParams;
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly stepMs: number;
+}
+
+/** Puts a frontend before a store. `handle` may change the form, or return an error's text, or `empty`. */
+async function through(handle: (times: Times) => string | undefined, target = prometheus.url) {
+  const { url } = await startWireServer((response, { path, form }) => {
+    const [startMs = 0, endMs = 0] = ['start', 'end'].map(
+      (name) => 1000 * Number(form.get(name) ?? form.get('time')),
+    );
+    const error = handle({ form, startMs, endMs, stepMs: 1000 * Number(form.get('step')) });
+    if (error === 'empty') return sendJson(response, { status: 'success', data: { result: [] } });
+    if (error !== undefined) return sendJson(response, { status: 'error', error }, 400);
+    fetch(`${target}${path}`, { method: 'POST', body: form })
+      .then(async (answer) => sendJson(response, await answer.json(), answer.status))
+      .catch(() => response.destroy());
+  });
+  return url;
+}
+
+/** Mimir moves the start of a range to its retention, and all steps with it. */
+const keptSince =
+  (oldestMs: number) =>
+  ({ form, startMs, endMs, stepMs }: Times) => {
+    if (endMs < oldestMs) return 'empty';
+    if (stepMs > 0 && startMs < oldestMs) form.set('start', String(oldestMs / 1000));
+    return undefined;
+  };
+
+test('the offer and check say how many days they cover', async () => {
+  expect(await advice(prometheus.url)).toEqual(withPeaks);
+  expect(await run(prometheus.url, 'review')).toContain('The offer covers 22 days.');
+  expect(await run(prometheus.url, 'check')).toMatch(
+    /The backend is Prometheus or a compatible store\..* the store has 22 days of data\. Lower requests .* keep 35 days/,
+  );
+  const whole = await run(prometheus.url, 'check', '--review.look-back=21d');
+  expect(whole).toContain('It has all 21 days that a lower request should cover.');
+  expect(whole).not.toContain('the store has');
+});
+
+test('a range that is refused as too long is split', async () => {
+  const url = await through(({ form, startMs, endMs }) =>
+    endMs - startMs + longestRangeMs(form.get('query') ?? '') > 7.1 * dayMs
+      ? 'the query time range exceeds the limit (query length: 200h, limit: 170h)'
+      : undefined,
+  );
+  expect(await advice(url)).toEqual(withPeaks);
+});
+
+test('the cache asks again for the days of pools that had no series', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-backfill-'));
+  const cache = `--window.cache=${folder.path}/cache`;
+  let oldestMs = ago(12);
+  const url = await through((times) => keptSince(oldestMs)(times));
+  expect(await advice(url, cache)).toEqual(withoutPeaks);
+  oldestMs = 0;
+  expect((await advice(url, cache)).nodes).toBe(withPeaks.nodes);
+});
+
+test('no hour is lost if the store moves the steps of a range', async () => {
+  // The first week of the look-back ends here.
+  const endMs = Math.ceil(ago(28) / (6 * hourMs)) * 6 * hourMs;
+  const before = (hours: number) => (nowMs - endMs + hours * hourMs) / dayMs;
+  const moved = [
+    release('billing/ledger', surge(900, 3400, before(4))),
+    // This one has no earlier pod, so an answer without its last hours is empty.
+    release('shop/web', 2000, { hash: '5d8b7c9f64', from: before(4), to: before(2) }),
+    release('shop/web', 500, { from: 10 }),
+  ];
+  const store = await startPrometheusWith(storeOf({ labels: {}, pods: moved, from: 31 }), { blockDays: 80 });
+  onTestFinished(() => store.stop());
+  const url = await through(keptSince(endMs - 2 * dayMs - 5 * hourMs), store.url);
+  expect(await advice(url)).toMatchObject({ ledger: 3776, web: 2240 });
+  expect(await run(url, 'review', '--patch', '-n', 'shop')).toContain('memory: 2240Mi');
+});
+
+test('a VictoriaMetrics that refuses days beyond its retention is read from there', async () => {
+  const store = await startVictoriaMetricsWith(cluster(22), [
+    '-retentionPeriod=24d',
+    '-denyQueriesOutsideRetention',
+  ]);
+  onTestFinished(() => store.stop());
+  const dialect = '--prometheus.dialect=victoriametrics';
+  expect(await advice(store.url, dialect)).toEqual(withPeaks);
+  expect(await advice(store.url, dialect, '--prometheus.selector=cluster="prod"')).toEqual(withPeaks);
+  expect(await run(store.url, 'check', dialect)).toMatch(/is VictoriaMetrics\..* the store has 22 days/);
+});
+
+describe.skipIf(!hasThanos)(
+  'a real Thanos with raw samples for 14 days (skipped without thanos in PATH or THANOS_BIN)',
+  () => {
+    let thanos: Awaited<ReturnType<typeof startDownsampledThanos>>;
+    beforeAll(async () => {
+      thanos = await startDownsampledThanos(cluster(22, 14), cluster(14));
+    });
+    afterAll(() => thanos?.stop());
+
+    test('gives its downsampled weeks to a review with the URL alone', async () => {
+      expect(await advice(thanos.url)).toEqual(withPeaks);
+      expect(await run(thanos.url, 'review')).toContain('The offer covers 22 days.');
+    });
+
+    test('hides them from the dialect prometheus', async () => {
+      expect(await advice(thanos.url, '--prometheus.dialect=prometheus')).toEqual(withoutPeaks);
+    });
+
+    test('is named by check, with all its days', async () => {
+      expect(await run(thanos.url, 'check')).toMatch(/The backend is Thanos\..* the store has 22 days/);
+    });
+  },
+);

@@ -9,7 +9,8 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import { requestText, sentences } from '../../base/foundation/words.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
+import { count, requestText, sentences } from '../../base/foundation/words.ts';
 import { nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
 import { importantFirst } from '../../rank/cluster/pods/pod.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
@@ -36,7 +37,8 @@ import type { Target } from '../commands/spelling.ts';
 import { growthAdvice } from '../sizing/growth-text.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';
-import { ownerQuestion, stepText } from '../sizing/owner-question.ts';
+import { ownerQuestion, runawayStep, stepText } from '../sizing/owner-question.ts';
+import { noteSentence } from '../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { reportedUsage } from './evicted-pod.ts';
 import {
@@ -81,6 +83,9 @@ interface Circumstances {
   /** The week of the evicted pod's workload until now, if that was read. */
   readonly today?: WorkloadSummary | undefined;
 }
+
+const noRoomText = 'The node had no room for that request, so some pods would have run elsewhere.';
+const minNamedExcessBytes = 32 * mebibyte;
 
 const lastScrape: Shortage = { extraPodUsageBytes: 0 };
 
@@ -140,14 +145,20 @@ export function planPastRemedies(
   const lessSystem =
     isMeasured && mayBeCausedOutsidePods(eviction) ? lessSystemUsage(found, measured) : undefined;
   const isOwnNeed = culprit?.ranked === ranked && isPeakANeed(today);
+  const replayed = isMeasured ? measured : shortages;
+  const isWithinRequest = isCovered && isUsageKnown && (ranked.pod.requestBytes ?? 0) > 0;
+  const lessExcess = isWithinRequest ? withoutExcess(found, replayed, culprit?.ranked) : undefined;
   const lessGrowth =
-    culprit && withoutGrowth(found, culprit, isMeasured ? measured : shortages, today, snapshot);
+    culprit && !(lessExcess && culprit.ranked === ranked)
+      ? withoutGrowth(found, culprit, replayed, { today, target: snapshot, usageBytes })
+      : undefined;
   const grownBytes = Math.max(...shortages.map(growthOf));
   // The growth of pods that peaked at different times can add up to more than the node's capacity. Don't quote it then.
   const isPossible = grownBytes <= (node.node.capacityBytes ?? grownBytes);
   return {
     remedies: sentences(
       !isOwnNeed && lessGrowth,
+      lessExcess,
       lessSystem?.remedy,
       helpful && changeText(found, helpful.change, helpful.trial),
       isOwnNeed && lessGrowth,
@@ -155,7 +166,7 @@ export function planPastRemedies(
     ),
     replayed: worstShortage(found, shortages),
     replay: sentences(
-      leak && `${growthAdvice(leak)} A higher priority would only evict other pods.`,
+      leak && `${growthAdvice(leak, workload.summary)} A higher priority would only evict other pods.`,
       !isUsageKnown &&
         'No request or priority is named, because the pod may have used much more than its last sample shows.',
       helpful === undefined && objections[0],
@@ -221,6 +232,13 @@ function isPeakANeed(summary: WorkloadSummary | undefined): boolean {
   return coversDay(summary.hourly) && dueRaiseBytes(summary) !== undefined;
 }
 
+interface EvictedFacts {
+  readonly today: WorkloadSummary | undefined;
+  readonly target: Target;
+  /** The highest usage that any source shows. */
+  readonly usageBytes: number;
+}
+
 /**
  * Returns the remedy "stop the culprit's growth". There is none if the pod would have been evicted anyway, or if that takes
  * from a neighbor what it had requested: Kubernetes refuses a limit below the request.
@@ -229,25 +247,65 @@ function withoutGrowth(
   { ranked, node }: FoundPod,
   { ranked: grower, fromBytes }: Culprit,
   shortages: readonly Shortage[],
-  today: WorkloadSummary | undefined,
-  target: Target,
+  { today, target, usageBytes }: EvictedFacts,
 ): string | undefined {
-  const usageIn = ({ usage }: Shortage): number => usage?.get(grower) ?? grower.pod.usageBytes ?? 0;
-  const toBytes = Math.max(...shortages.map(usageIn));
+  const toBytes = grower === ranked ? usageBytes : highestIn(shortages, grower);
   const keptBytes = grower === ranked ? fromBytes : Math.max(fromBytes, grower.pod.requestBytes ?? 0);
   if (grower !== ranked && toBytes <= keptBytes) return undefined;
-  const flat = shortages.map((shortage) => ({
-    ...shortage,
-    usage: new Map([...(shortage.usage ?? []), [grower, Math.min(keptBytes, usageIn(shortage))]]),
-  }));
-  if (evictedBy(node, flat).has(ranked)) return undefined;
+  if (evictedBy(node, keptAt(shortages, new Map([[grower, keptBytes]]))).has(ranked)) return undefined;
   const [before, after] = [keptBytes, toBytes].map((bytes) => readableBytes(bytes));
   if (grower !== ranked || isPeakANeed(today))
     return `Keeping ${nameOf(grower.pod)} at ${before}, as with a memory limit. It grew to ${after}.`;
-  const question = ownerQuestion(today, { target });
+  const [question, runaway] = [ownerQuestion(today, { target }), runawayStep(today)];
   return question
-    ? `Without its growth from ${before} to ${after}, it would not have been evicted. ${stepText(question)}`
+    ? `Without its growth from ${before} to ${after}, it would not have been evicted. ${runaway ? noteSentence(runaway) : stepText(question)}`
     : `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`;
+}
+
+/**
+ * Names the neighbors that were over their request, for a pod that was within its own. The scheduler had given it their memory.
+ * @param culprit the pod that the remedy for growth names.
+ */
+function withoutExcess(
+  { ranked, node }: FoundPod,
+  shortages: readonly Shortage[],
+  culprit: RankedPod | undefined,
+): string | undefined {
+  const excessOf = (one: RankedPod): number => highestIn(shortages, one) - (one.pod.requestBytes ?? Infinity);
+  const over = node.pods.filter(
+    (one) => one !== ranked && one !== culprit && excessOf(one) >= minNamedExcessBytes,
+  );
+  const [most, ...others] = sortBy(over, excessOf, { isDescending: true });
+  if (most === undefined) return undefined;
+  const { requestBytes = 0 } = most.pod;
+  const request = requestBytes > 0 ? `a request of ${requestText(requestBytes)}` : 'no request';
+  const more =
+    others.length > 0 ? `, and ${count(others.length, 'other pod')} also used more than requested` : '';
+  const kept = keptAt(shortages, new Map(over.map((one) => [one, one.pod.requestBytes ?? 0])));
+  return sentences(
+    `It was within its request, but ${nameOf(most.pod)} used ${readableBytes(highestIn(shortages, most))} with ${request}${more}.`,
+    evictedBy(node, kept).has(ranked)
+      ? 'The scheduler reserves only what pods request.'
+      : 'Without that excess, it would not have been evicted.',
+    `Raise ${others.length > 0 ? 'their requests' : 'that request'}.`,
+    fits(most, node, highestIn(shortages, most)) === false && noRoomText,
+  ).join(' ');
+}
+
+const usageIn = ({ usage }: Shortage, one: RankedPod): number => usage?.get(one) ?? one.pod.usageBytes ?? 0;
+
+const highestIn = (shortages: readonly Shortage[], one: RankedPod): number =>
+  Math.max(...shortages.map((shortage) => usageIn(shortage, one)));
+
+/** The same shortages, if these pods had used at most these amounts. */
+function keptAt(shortages: readonly Shortage[], amounts: ReadonlyMap<RankedPod, number>): Shortage[] {
+  return shortages.map((shortage) => ({
+    ...shortage,
+    usage: new Map([
+      ...(shortage.usage ?? []),
+      ...[...amounts].map(([one, bytes]) => [one, Math.min(bytes, usageIn(shortage, one))] as const),
+    ]),
+  }));
 }
 
 function changeText({ ranked, node }: FoundPod, change: Change, { evictedInstead }: Trial): string {
@@ -261,9 +319,7 @@ function changeText({ ranked, node }: FoundPod, change: Change, { evictedInstead
   return sentences(
     `A ${parts.join(', with a ')}.`,
     insteadText(evictedInstead),
-    requestBytes !== undefined &&
-      fits(ranked, node, requestBytes) === false &&
-      'The node had no room for that request, so some pods would have run elsewhere.',
+    requestBytes !== undefined && fits(ranked, node, requestBytes) === false && noRoomText,
   ).join(' ');
 }
 

@@ -32,7 +32,7 @@ export function excessNote(
   target?: Target,
 ): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
-  if (summary.leak !== undefined) return growthAdvice(summary.leak);
+  if (summary.leak !== undefined) return growthAdvice(summary.leak, summary);
   const question = ownerQuestion(summary, { target });
   if (question?.largeRaise) return largeRaiseNote(question, summary, entry);
   const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';

@@ -11,6 +11,7 @@ import { isPatchable } from '../../explain/sizing/workload-patch.ts';
 import { unknownOwnerOf } from '../../rank/cluster/names/pod-names.ts';
 import { hasRole, isGroup } from '../../rank/cluster/names/role.ts';
 import type { AmountSetter } from '../../rank/cluster/workloads/amount-setters.ts';
+import { editedResourceOf } from './edited-resource.ts';
 import type { Offer } from './offers.ts';
 import { highestBytes, limitChangeOf, planReviewPatch, type ReviewPatch, sizedParts } from './patch-plan.ts';
 import type { WorkloadReview } from './review.ts';
@@ -34,6 +35,8 @@ export function placeNote(
   if (family !== undefined) return 'each run is created anew: set this in the template of the runs';
   if (isGroup(workload.name))
     return 'these pods have no template in the cluster: set this where they are created';
+  const resource = editedResourceOf(workload);
+  if (resource !== undefined) return `an operator creates these pods: set this in ${resource}`;
   if (hasRole(workload.name)) return 'an operator creates these pods: change this role in its settings';
   if (workload.kind === 'Pod') return 'it has no template: set this where the pod is created';
   if (workload.kind === 'Job') return "a Job can't be changed: change it at its source";

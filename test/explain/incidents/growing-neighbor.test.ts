@@ -1,4 +1,3 @@
-/** A neighbor grows from 4200Mi to 5520Mi, and a gateway without a request is evicted. */
 import { expect, test } from 'vitest';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
 import { incidentPeriod } from '../../../src/explain/incidents/incident.ts';
@@ -6,17 +5,20 @@ import { planPastRemedies } from '../../../src/explain/incidents/past-remedies.t
 import { mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 
-function remediesIfNeighborRequests(request: number) {
-  const pods = [
+/** A neighbor grows from 4200Mi to 5520Mi, and a gateway without a request is evicted. */
+const remediesIfNeighborRequests = (request: number) =>
+  remediesOf('gateway', 'reports', [
     podOf({ name: 'gateway', qosClass: 'BestEffort', requestBytes: 0, usageBytes: mi(420) }),
     podOf({ name: 'reports', requestBytes: mi(request), usageBytes: mi(5520), priority: 10 }),
-  ];
+  ]);
+
+function remediesOf(evictedName: string, growerName: string, pods: ReturnType<typeof podOf>[]) {
   const memory = { capacityBytes: mi(7000), allocatableBytes: mi(6800), workingSetBytes: mi(6950) };
   const snapshot = snapshotOf([nodeOf({ ...memory, pods })], {
     settings: { threshold: { quantity: parseQuantity('100Mi') } },
   });
   const node = snapshot.nodes[0];
-  const [ranked, grower] = ['gateway', 'reports'].map((name) =>
+  const [ranked, grower] = [evictedName, growerName].map((name) =>
     node?.pods.find(({ pod }) => pod.name === name),
   );
   if (!node || !ranked || !grower) throw new Error('the pods were not ranked');
@@ -46,4 +48,19 @@ test.each([
   expect(remediesIfNeighborRequests(request)[0]).toBe(
     `Keeping default/reports at ${kept}, as with a memory limit. It grew to 5.4 GiB.`,
   );
+});
+
+const remediesIfAgentUses = (usage: number) =>
+  remediesOf('build', 'build', [
+    podOf({ name: 'build', requestBytes: mi(6144), usageBytes: mi(5520) }),
+    podOf({ name: 'agent', requestBytes: mi(100), usageBytes: mi(usage), priority: 2_000_001_000 }),
+  ]);
+
+test('a pod that grew within its request is not blamed if a neighbor was over its own', () => {
+  const remedies = remediesIfAgentUses(690);
+  expect(remedies[0]).toMatch(
+    /^It was within its request, but default\/agent used 690 MiB with a request of 100Mi. Without that excess, it would not have been evicted./,
+  );
+  expect(remedies.join()).not.toContain('why it grew');
+  expect(remediesIfAgentUses(90).join()).not.toContain('agent');
 });

@@ -23,6 +23,10 @@ spec:
 });
 const component = (key: string, amount: string) => `${key}:\n  resources: ${request(amount)}\n`;
 const grows = (name: string, container = 'app') => running(`shop/${name}`, { [container]: [256, 600] });
+const withPeak = (workload: ReturnType<typeof running>, mib: number) => ({
+  ...workload,
+  peakBytes: mib * 2 ** 20,
+});
 const stays = (name: string, container = 'app') => running(`shop/${name}`, { [container]: [256] });
 
 describeLayouts('a release without its chart', {
@@ -31,9 +35,14 @@ describeLayouts('a release without its chart', {
     workloads: [running('shop/suite-store', { app: [256, 600], reloader: [undefined, 32] })],
     statuses: [unproven],
   },
-  'is not lowered if a sidecar has no value': {
+  'is lowered although a sidecar has no value, if the new amount covers the pod': {
+    files: suite(component('store', '«4096Mi→600Mi»')),
+    workloads: [withPeak(running('shop/suite-store', { app: [4096, 600], reloader: [undefined, 32] }), 540)],
+    statuses: [unproven],
+  },
+  'is not lowered if a sidecar has no value, and lives on the amount that is cut': {
     files: suite(component('store', '350Mi')),
-    workloads: [running('shop/suite-store', { app: [350, 314], reloader: [undefined, 96] })],
+    workloads: [withPeak(running('shop/suite-store', { app: [350, 314], reloader: [undefined, 96] }), 340)],
     statuses: [/^left: .* has no value for the request of reloader/],
   },
   'is edited in a pool called default': {

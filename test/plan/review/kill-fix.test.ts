@@ -109,3 +109,12 @@ describe('a killed workload whose higher request has no room', () => {
     expect(admitsLimitAlone(sizing, [{ name: 'ratios', limits }])).toBe(want);
   });
 });
+
+test('a workload that keeps growing without a limit is advised one', () => {
+  const { snapshot } = samplePlan({
+    api: { request: 1024, peak: 2000, facts: { ...leaking.facts, isUnbounded: true } },
+  });
+  expect([...(snapshot.plan?.values() ?? [])]).toMatchObject([
+    { status: 'fix_the_code', note: expect.stringContaining('until then, set a memory limit') },
+  ]);
+});

@@ -4,6 +4,7 @@ import { quantityToNumber } from '../../../src/base/foundation/quantity.ts';
 import type { PodSpec } from '../../../src/base/kubelet/pod-spec.ts';
 import { podRequest } from '../../../src/base/kubelet/request.ts';
 import { chooseWorkloads, type SortKey } from '../../../src/plan/review/choice.ts';
+import { editedResourceOf } from '../../../src/plan/review/edited-resource.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../src/plan/review/review.ts';
 import { workloadFindings } from '../../../src/plan/review/workload-findings.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
@@ -117,6 +118,14 @@ describe('patches', () => {
       '# 1 workload: together this frees 285 MiB of requests.',
       '# 1 workload without a patch: the change by hand adds 100 MiB of requests.',
     ]);
+  });
+
+  test('name the resource that users edit, and not the one that its operator generates', () => {
+    const kind = 'StrimziPodSet';
+    const text = reviewPatches(reviewOf({ ...pod, workload: { kind, name: 'api' } }, app(400)));
+    expect(text.replaceAll(/\s*\n#\s*/g, ' ')).toContain('set this in its KafkaNodePool');
+    expect(editedResourceOf({ kind, name: 'events-connect' })).toBe('KafkaConnect/events');
+    expect(editedResourceOf({ kind, name: 'main-kafka' })).toBe('Kafka/main, or its KafkaNodePool');
   });
 
   test.each(['Rollout', 'EphemeralRunner'])('say that the kind %s is edited by hand', (kind) => {

@@ -74,6 +74,16 @@ test('after a runaway, the workload and the review ask its owner', async () => {
   expect(review).not.toMatch(/add (a|\d+) node/);
 });
 
+test("a runaway's eviction is prevented by a limit, and not by the request of its ordinary days", async () => {
+  const shown = await screen('evictions', 'reporting/export-worker');
+  expect(shown).toContain(
+    'Set a memory limit against a runaway, or request 14336Mi if it needs its highest peak.',
+  );
+  expect(shown).not.toContain('Keep 1024Mi');
+  const [, used] = /used (?:at least )?([\d.]+Gi)/.exec(shown) ?? [];
+  expect(shown).toMatch(new RegExp(`Without its growth from \\S+ to ${used},`));
+});
+
 test('during a runaway, its node and its workload name the pod, and offer its deletion only after the cordon', async () => {
   const { name, node = '' } = podOf('media') ?? {};
   for (const subject of [node, 'media/transcoder']) {

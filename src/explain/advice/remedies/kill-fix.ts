@@ -9,7 +9,8 @@ import { growthAdvice } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import type { RaiseFacts } from '../../sizing/large-raise.ts';
 import type { Margin } from '../../sizing/margin.ts';
-import { ownerQuestion, questionText } from '../../sizing/owner-question.ts';
+import { ownerQuestion, questionFacts, questionText, runawayStep } from '../../sizing/owner-question.ts';
+import { noteSentence } from '../../sizing/plan-entry.ts';
 import { limitAfterKill } from '../../sizing/recommendation.ts';
 import { howToTell, nodeKillRemedy, systemRemedy } from '../words/kill-wording.ts';
 
@@ -53,11 +54,13 @@ export function killFix(
   const { summary } = sizing;
   const { limitBytes = Infinity, wantedLimitBytes, isPodLimit } = kill;
   const cause = killCause(kill);
-  if (summary?.leak !== undefined) return growthAdvice(summary.leak);
+  if (summary?.leak !== undefined) return growthAdvice(summary.leak, summary);
   if (shortage !== undefined && shortage.pod === undefined) return systemRemedy(node ?? 'its node');
   const question = ownerQuestion(summary, sizing);
   // The kills of a rare peak are not among the killed containers.
   const isOfRarePeak = summary?.rarePeak && !summary.killedContainers?.some(({ name }) => name === container);
+  const runaway = isOfRarePeak ? runawayStep(summary) : undefined;
+  if (question && runaway) return [...questionFacts(question), runaway].map(noteSentence).join(' ');
   if (question && (isOfRarePeak || (question.largeRaise && cause === 'node'))) return questionText(question);
   if (cause === 'node') return nodeFix(summary);
   if (wantedLimitBytes !== undefined)

@@ -175,16 +175,20 @@ export function matchValues(
 
 /**
  * Whether a change gives a first amount to a container next to one that has amounts and changes too. No value can show where
- * it belongs, so it may be skipped. That is not so next to a cut, because the sidecar may live on the amount that is cut.
+ * it belongs, so it may be skipped. The sidecar then lives on the others' requests, so after a cut these must cover the pod.
  */
-export function isOfBareSidecar(change: AmountChange, { containers, changes }: RunningWorkload): boolean {
+export function isOfBareSidecar(change: AmountChange, wanted: RunningWorkload): boolean {
+  const { containers, changes, peakBytes = Infinity } = wanted;
   const hasAmounts = ({ container }: AmountChange): boolean =>
     containers.some(
       ({ name, requestBytes, limitBytes }) => name === container && (requestBytes || limitBytes),
     );
-  return (
-    change.container !== undefined && !hasAmounts(change) && changes.some(hasAmounts) && !changes.some(isCut)
-  );
+  const written = changes.filter(hasAmounts);
+  if (change.container === undefined || hasAmounts(change) || written.length === 0) return false;
+  const requestOf = ({ name, requestBytes = 0 }: RunningWorkload['containers'][number]): number =>
+    written.find(({ container, field }) => container === name && field === 'requests')?.toBytes ??
+    requestBytes;
+  return !changes.some(isCut) || containers.reduce((sum, one) => sum + requestOf(one), 0) >= peakBytes;
 }
 
 interface Value {

@@ -32,6 +32,8 @@ export interface RunningWorkload {
   readonly defaultRequestsBytes: readonly number[];
   /** The list is empty if the workload stays as it is. Limits come first, because a missing request follows its limit. */
   readonly changes: readonly AmountChange[];
+  /** The highest usage of a pod, also in earlier weeks. */
+  readonly peakBytes?: number | undefined;
   /** True if the user didn't choose it. It then changes only together with a namesake that deploys the same files. */
   readonly isCompared?: boolean;
 }
@@ -52,7 +54,18 @@ export function runningWorkload(
     );
   });
   const containers = review.containers.filter(({ name }) => !review.reach.injected.includes(name));
-  return { workload: review.workload, containers, defaultRequestsBytes, changes };
+  // The change may be that of a busier cluster.
+  const peaks = [review, change?.review ?? review].flatMap(({ hourly, lookBack }) => [
+    hourly?.peakBytes ?? Infinity,
+    lookBack?.peakBytes ?? 0,
+  ]);
+  return {
+    workload: review.workload,
+    containers,
+    defaultRequestsBytes,
+    changes,
+    peakBytes: Math.max(...peaks),
+  };
 }
 
 export const containerLists = ['containers', 'initContainers'] as const;

@@ -7,7 +7,7 @@ import { rollingKinds } from '../../../explain/advice/remedies/commands.ts';
 import { killFix } from '../../../explain/advice/remedies/kill-fix.ts';
 import { canReview, kubectl, workloadWords } from '../../../explain/commands/spelling.ts';
 import { runawayOf } from '../../../explain/dangers/steps.ts';
-import { growthStep } from '../../../explain/sizing/growth-text.ts';
+import { growthStepFor } from '../../../explain/sizing/growth-text.ts';
 import { noteSentence } from '../../../explain/sizing/plan-entry.ts';
 import { hasRole, ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import { type PodStep, podSteps } from '../../answers/pods/pod-lead.ts';
@@ -56,7 +56,7 @@ function linesAroundStep(step: PodStep, facts: PodFacts, layout: Layout): string
 function linesWithoutStep(facts: PodFacts, layout: Layout): string[] {
   const { explained, found, workload, kills, snapshot } = facts;
   const { summary } = workload;
-  if (summary?.leak !== undefined) return field('do', noteSentence(growthStep), layout);
+  if (summary?.leak !== undefined) return field('do', noteSentence(growthStepFor(summary)), layout);
   const advice = adviceOf(facts);
   const { entry, refusal } = plannedRaise(found, snapshot) ?? {};
   if (refusal && entry?.status === 'set_elsewhere' && isRaise(advice, facts))

@@ -9,14 +9,15 @@ import {
   type Resources,
 } from '../../base/kubelet/pod-spec.ts';
 import { containersRequest } from '../../base/kubelet/request.ts';
+import type { EarlierPeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import { splitAmongContainers } from './container-split.ts';
-import { earlierFloorBytes } from './cut-proof.ts';
 import type { KilledContainer } from './history.ts';
 import { type HourlyPeaks, summarizeHourlyPeaks } from './hourly-peaks.ts';
 import type { Margin } from './margin.ts';
 import { withMargin } from './margin.ts';
 import { MINIMUM_REQUEST_BYTES, memoryOf, roundDown, roundUp } from './memory-amount.ts';
 import { withoutEpisodes } from './rare-peak.ts';
+import { coveringBytes, earlierFloorBytes } from './recommendation.ts';
 import { isWorthRestart } from './worth-restart.ts';
 
 export interface ContainerSizing {
@@ -61,8 +62,8 @@ interface PodNeed {
   readonly keepsRequests?: boolean | undefined;
   /** Set if only the killed containers are raised: the total request that the other containers keep. */
   readonly sparedBytes?: number | undefined;
-  /** The highest usage of each container in earlier weeks. */
-  readonly earlierBytes?: ReadonlyMap<string, number> | undefined;
+  /** The peak of each container in earlier weeks. */
+  readonly earlierPeaks?: ReadonlyMap<string, EarlierPeak> | undefined;
   /** What determined the need. With `limit`, each container requests its limit. With `cap`, the sum must stay within the need. */
   readonly setBy?: string | undefined;
 }
@@ -136,7 +137,7 @@ interface RunningContainer {
   readonly isKnown: boolean;
   /** The limit at which the container was OOM-killed. It needs more than that, whatever its peaks show. */
   readonly killedAtBytes: number | undefined;
-  readonly earlierBytes: number | undefined;
+  readonly earlier: EarlierPeak | undefined;
 }
 
 /**
@@ -167,7 +168,7 @@ export function sizeContainers(
       const killedAtBytes = need?.killed?.find(({ name }) => name === container.name)?.limitBytes;
       // A single container has the peaks of the pod.
       const isKnown = length === 1 || (measured !== undefined && measured.observedHours >= wantedHours);
-      const earlierBytes = need?.earlierBytes?.get(container.name);
+      const earlier = need?.earlierPeaks?.get(container.name);
       return {
         container,
         isSidecar: kind === 'sidecar',
@@ -175,7 +176,7 @@ export function sizeContainers(
         peaks,
         isKnown,
         killedAtBytes,
-        earlierBytes,
+        earlier,
       };
     });
   const totalBytes = Math.max(0, (need?.neededBytes ?? 0) - (memoryOf(spec.overhead) ?? 0));
@@ -224,10 +225,10 @@ function sharesAfterKills(totalBytes: number, running: readonly RunningContainer
 }
 
 function sharesOf(totalBytes: number, running: readonly RunningContainer[], need: PodNeed): number[] {
-  const isOfEarlier = need.setBy === 'earlier_peak';
-  const peaks = running.map(({ isKnown, peaks, killedAtBytes = 0, earlierBytes = 0 }) =>
+  const isOfEarlier = need.setBy === 'earlier_peak' && !need.killed?.length;
+  const peaks = running.map(({ isKnown, peaks, killedAtBytes = 0, earlier }) =>
     peaks && (isKnown || peaks.observedHours >= HOURS_FOR_SHARES)
-      ? Math.max(peaks.peakBytes, killedAtBytes, isOfEarlier ? earlierBytes : 0)
+      ? Math.max(peaks.peakBytes, killedAtBytes, (isOfEarlier && earlier?.peakBytes) || 0)
       : undefined,
   );
   const weights = peaks.every((bytes) => bytes !== undefined)
@@ -257,12 +258,23 @@ function withinCap(shares: readonly number[], capBytes: number): number[] {
   return shares.map((bytes, i) => (i === largest && bytes > excessBytes ? bytes - excessBytes : bytes));
 }
 
-/** A container's lowest request after an OOM kill in its pod: it covers today's request, its peak and the limit of its kills. */
-function leastAfterKill({ container, peaks, killedAtBytes }: RunningContainer, need: PodNeed): number {
+/** A container's lowest request after an OOM kill in its pod: it covers today's request, its peak and the limit of its kills. A killed one also covers its earlier peak. */
+function leastAfterKill(
+  { container, peaks, killedAtBytes, earlier }: RunningContainer,
+  need: PodNeed,
+): number {
   if (need.killed === undefined) return 0;
   const margins = killedAtBytes === undefined ? [0] : [need.margin, need.containerMargin ?? 0];
   const bytes = Math.max(peaks?.peakBytes ?? 0, killedAtBytes ?? 0);
-  return Math.max(memoryOf(container.requests) ?? 0, ...margins.map((margin) => withMargin(bytes, margin)));
+  const isCovered = earlier && killedAtBytes !== undefined && need.setBy === 'earlier_peak';
+  const earlierBytes = isCovered
+    ? coveringBytes({ peakBytes: earlier.peakBytes }, need.containerMargin ?? 0)
+    : 0;
+  return Math.max(
+    memoryOf(container.requests) ?? 0,
+    earlierBytes,
+    ...margins.map((margin) => withMargin(bytes, margin)),
+  );
 }
 
 function sizeContainer(
@@ -270,7 +282,7 @@ function sizeContainer(
   shareBytes: number | undefined,
   need: PodNeed | undefined,
 ): ContainerSizing {
-  const { container, isSidecar, measured, peaks, isKnown, earlierBytes } = running;
+  const { container, isSidecar, measured, peaks, isKnown, earlier } = running;
   const requestBytes = memoryOf(container.requests);
   const limitBytes = memoryOf(container.limits);
   const { peakBytes, p99Bytes, p95Bytes } = measured ?? {};
@@ -288,7 +300,10 @@ function sizeContainer(
   };
   if (need === undefined || shareBytes === undefined) return kept;
   // A share by earlier peaks can be below what a container uses today.
-  const usedBytes = Math.max(earlierBytes ?? 0, (need.setBy === 'earlier_peak' && peaks?.peakBytes) || 0);
+  const usedBytes = Math.max(
+    earlier?.peakBytes ?? 0,
+    (need.setBy === 'earlier_peak' && peaks?.peakBytes) || 0,
+  );
   const leastBytes = Math.max(MINIMUM_REQUEST_BYTES, roundUp(usedBytes));
   const wantedBytes =
     (need.setBy === 'limit' ? limitBytes : undefined) ??
@@ -309,7 +324,7 @@ function sizeContainer(
   const isLimitHeld = wantedBytes < limitBytes && (!isKnown || need.onlyRaisesLimits === true);
   const recommendedRequestBytes = Math.max(
     isLimitHeld ? limitBytes : wantedBytes,
-    earlierFloorBytes(earlierBytes, limitBytes, need.containerMargin ?? 0),
+    earlierFloorBytes(earlier, limitBytes, need.containerMargin ?? 0),
     withMargin(peaks?.peakBytes ?? 0, need.margin),
     withMargin(peaks?.peakBytes ?? 0, need.containerMargin ?? 0, peaks),
   );

@@ -5,7 +5,6 @@
 
 import type { MissingEvidence, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
 import { isEnoughForCut, minRunDays } from './hourly-peaks.ts';
-import { type Margin, withMargin } from './margin.ts';
 
 /** What the ledger shows. `evidence-of-work.ts` judges the work. */
 export interface Evidence {
@@ -69,10 +68,11 @@ export const lackTexts = Object.fromEntries(needIds.map((id) => [id, needs[id].l
   Record<MissingEvidence, string>
 >;
 
-export function missingEvidence(evidence: Evidence): MissingEvidence | undefined {
+/** @param evidence omits the needs that were judged already. */
+export function missingEvidence(evidence: Partial<Evidence>): MissingEvidence | undefined {
   return needIds.find((id) => {
     const need = needs[id];
-    return 'shownBy' in need && !evidence[need.shownBy];
+    return 'shownBy' in need && evidence[need.shownBy] === false;
   });
 }
 
@@ -81,17 +81,4 @@ type CutFacts = Pick<SizingFacts, 'missingEvidence' | 'hourly'>;
 /** Returns the first need that isn't shown. A workload with an OOM kill keeps its request in any case: see gate.ts. */
 export function missingProof(facts: CutFacts): MissingEvidence | undefined {
   return facts.missingEvidence ?? (isEnoughForCut(facts.hourly) ? undefined : 'too_early');
-}
-
-/** The least that an earlier peak leaves of an amount: that peak with the margin of a flat line. It raises nothing. */
-export function earlierFloorBytes(
-  peakBytes: number | undefined,
-  todayBytes: number | undefined,
-  margin: Margin,
-): number {
-  if (!peakBytes) return 0;
-  return Math.min(
-    todayBytes ?? 0,
-    withMargin(peakBytes, margin, { observedHours: 24, medianBytes: peakBytes }),
-  );
 }

@@ -1,145 +1,130 @@
-/** What ran under a workload's name outside its own history: before the window, or in a cluster that it may have left. */
+/** The peaks that a lower request must cover in addition to those of the window. `counted-hours.ts` says which count. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
-import { dayMs, hourMs } from '../../base/foundation/time.ts';
-import type { LookBack, SplitPod } from '../../rank/cluster/workloads/workload-figures.ts';
-import { type SlotRange, slotAt, slotMs, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
-import type { NamedPeaks } from '../../rank/ledger/named-peaks.ts';
+import { type HourRange, hourMs } from '../../base/foundation/time.ts';
+import type { EarlierPeak, LookBack, Runs } from '../../rank/cluster/workloads/workload-figures.ts';
+import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
+import type { Template } from '../../rank/ledger/ledger.ts';
+import { limitAtKill, type Past, todaysNeeds } from './counted-hours.ts';
+import { missingEvidence } from './cut-proof.ts';
+import { evidenceOfWork } from './evidence-of-work.ts';
+import { countRunDays } from './hourly-peaks.ts';
+import type { Margin } from './margin.ts';
+import { coveringBytes } from './recommendation.ts';
+import { type CountedTemplate, countsAt } from './todays-containers.ts';
 
-export interface PastSeries {
-  readonly usage: readonly NamedPeaks[];
-  /** The limits of containers, in the slots in which they were OOM-killed. */
-  readonly kills: readonly NamedPeaks[];
-}
-
-export interface NamedPast {
-  /** The peaks in the workload's own cluster, and those under the names of clusters that have ended. */
-  readonly own: PastSeries;
-  readonly ended: PastSeries;
-  /** The peaks under a name that its cluster has left to another one, until then. They may be those of either. */
-  readonly left: PastSeries;
-  readonly containers: SplitPod | undefined;
-  /** How long ago the window first had usage of the workload. */
-  readonly seenHours: number;
-}
-
-interface Peak {
-  /** It is undefined for the workload's own cluster. */
+export interface PeakSearch extends Pick<Past, 'period' | 'killsOf'> {
+  readonly covered: readonly CountedTemplate[];
+  /** The workload's own cluster. */
   readonly cluster: string | undefined;
-  readonly container: string;
-  readonly slot: number;
-  readonly bytes: number;
-  readonly isOfKill?: true;
+  readonly margin: Margin;
+  /** Whether the window's own figures have a pod's peak already. */
+  isInWindow(hour: number, bytes: number): boolean;
 }
 
-export function lookBackOf(past: NamedPast, nowMs: number, lookBackMs: number): LookBack {
-  const seen = { first: slotAt(nowMs - past.seenHours * hourMs), last: slotAt(nowMs) };
-  const own = peaksOf(past.own, true);
-  const ended = groupBy(peaksOf(past.ended, false), ({ cluster = '' }) => cluster);
-  const former = [...ended].filter(([, peaks]) => !ranAlongside(peaks, own, seen));
-  const all = [...own, ...peaksOf(past.left, false), ...former.flatMap(([, peaks]) => peaks)];
-  const coveredMs = Math.max(past.seenHours * hourMs, nowMs - (firstSlotOf(all) - 0.5) * slotMs);
-  const days = Math.max(1, Math.round(Math.min(coveredMs, lookBackMs) / dayMs));
-  const { pods, containerBytes } = withTodaysContainers(all, past.containers);
-  if (pods.length === 0) return { days };
-  const peak = highestOf(pods);
-  return {
-    days,
-    peakBytes: peak.bytes,
-    atMs: Math.min(nowMs, (peak.slot - 0.5) * slotMs),
-    ...(peak.isOfKill && { isOfKill: true }),
-    ...(peak.cluster !== undefined && { cluster: peak.cluster }),
-    ...(former.length > 0 && { formerClusters: former.map(([name]) => name) }),
-    ...(containerBytes.size > 0 && { containerBytes }),
-  };
+interface Peak extends EarlierPeak {
+  readonly hour: number;
+  readonly from: CountedTemplate;
 }
 
-const keyOf = ({ cluster, slot }: Peak): string => JSON.stringify([cluster, slot]);
+/** The hours of a peak are those above this share of it. */
+const peakShare = 0.9;
 
-const sumOf = (peaks: readonly Peak[]): number => peaks.reduce((sum, { bytes }) => sum + bytes, 0);
-
-/**
- * What pods with today's containers would have used. Only the window can show that a container was removed. Any other that is
- * not among today's still counts, because it may be an init container, or one of today's under an earlier name.
- */
-function withTodaysContainers(
-  all: readonly Peak[],
-  { names, removed = [], addedBytes }: SplitPod = { names: [] },
-): { readonly pods: readonly Peak[]; readonly containerBytes: ReadonlyMap<string, number> } {
-  const containers = all.filter(({ container }) => container !== '');
-  const isOther = ({ container }: Peak): boolean =>
-    !names.includes(container) && !removed.includes(container);
-  const firstSlot = firstSlotOf(containers);
-  const today = names.map((name) => {
-    const own = containers.filter(({ container }) => container === name);
-    const [since, added] = [firstSlotOf(own), addedBytes?.get(name)];
-    const mayBeRenamed = since > firstSlot && added === undefined;
-    const asOther = mayBeRenamed ? containers.filter((one) => one.slot <= since && isOther(one)) : [];
-    return { name, since, bytes: Math.max(added ?? 0, mostBytes(own)), bytesAsOther: mostBytes(asOther) };
+/** Of the peaks of the pod and of each container, it returns those that need the highest amount. */
+export function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
+  const { covered, period, margin, isInWindow } = search;
+  const { ofTemplates, hours, containerHours } = todaysNeeds(covered, period);
+  const isEarlier = hours.map((bytes, i) => bytes >= 0 && !isInWindow(period.first + i, bytes));
+  const earlierOf = (all: readonly number[]): number[] => all.map((bytes, i) => (isEarlier[i] ? bytes : 0));
+  const sampled = covered.flatMap((from, i): Peak[] => {
+    const own = earlierOf(ofTemplates[i] ?? []);
+    const peakBytes = highest(own);
+    return peakBytes > 0 ? [{ peakBytes, hour: period.first + own.lastIndexOf(peakBytes), from }] : [];
   });
-  const bySlot = groupBy(containers, keyOf);
-  function needOf(pod: Peak): number {
-    const ran = bySlot.get(keyOf(pod));
-    if (ran === undefined) return pod.bytes;
-    const kept = ran.filter(({ container }) => !removed.includes(container));
-    const keptBytes = kept.length < ran.length ? Math.min(pod.bytes, sumOf(kept)) : pod.bytes;
-    const laterBytes = today.reduce((sum, { since, bytes }) => sum + (since > pod.slot ? bytes : 0), 0);
-    return keptBytes + Math.max(0, laterBytes - sumOf(ran.filter(isOther)));
+  const kills = killsIn(search);
+  const ofKilledPods = kills.map((kill): Peak => {
+    const others = [...containerHours()].filter(([name]) => name !== kill.name);
+    const bytes = others.reduce((sum, [, own]) => sum + (own[kill.hour - period.first] || 0), 0);
+    return { ...kill, peakBytes: kill.peakBytes + bytes };
+  });
+  const peak = neediest(
+    [...sampled, ...ofKilledPods].sort((a, b) => a.hour - b.hour),
+    margin,
+  );
+  if (peak === undefined) return {};
+  const containers = new Map<string, EarlierPeak>();
+  for (const [name, own] of containerHours()) {
+    const ofKills = kills.filter((kill) => kill.name === name);
+    const { peakBytes = 0, isOfKill } =
+      neediest<EarlierPeak>([{ peakBytes: highest(earlierOf(own)) }, ...ofKills], margin) ?? {};
+    // A container that was added since needs what it has used in the window.
+    const isAdded = covered.some(({ changes }) => changes.added.includes(name));
+    const bytes = isAdded && !isOfKill ? highest(own) : peakBytes;
+    if (bytes > 0) containers.set(name, { peakBytes: bytes, isOfKill });
   }
+  const { peakBytes, hour, isOfKill, from } = peak;
+  const { cluster, creator } = from.template.spec;
+  const isDated = creator.name !== '' && !isOfKill;
   return {
-    pods: all.flatMap((one) => (one.container === '' ? { ...one, bytes: needOf(one) } : [])),
-    containerBytes: new Map(
-      today
-        .map(({ name, bytes, bytesAsOther }) => [name, Math.max(bytes, bytesAsOther)] as const)
-        .filter(([, bytes]) => bytes > 0),
-    ),
+    peakBytes,
+    atMs: (hour - 0.5) * hourMs,
+    ...(isOfKill && { isOfKill }),
+    ...(isDated && { peakHours: hoursAround(hours, hour - period.first) }),
+    ...(cluster !== search.cluster && { cluster: cluster ?? '' }),
+    containers,
   };
 }
 
-const firstSlotOf = (peaks: readonly Peak[]): number =>
-  peaks.reduce((first, { slot }) => Math.min(first, slot), Infinity);
-
-const mostBytes = (peaks: readonly Peak[]): number =>
-  peaks.reduce((most, { bytes }) => Math.max(most, bytes), 0);
-
-/** A killed container counts with its limit, and its pod with that and the peaks of its other containers. */
-function peaksOf({ usage, kills }: PastSeries, isOwn: boolean): Peak[] {
-  const sampled = usage.flatMap((peaks) => listPeaks(peaks, isOwn));
-  const limits = kills.flatMap((peaks) => listPeaks(peaks, isOwn));
-  const pods = [...groupBy(limits, keyOf)].map(([key, killed]): Peak => {
-    const others = sampled.filter(
-      (one) =>
-        one.container !== '' &&
-        !killed.some(({ container }) => container === one.container) &&
-        keyOf(one) === key,
-    );
-    return { ...(killed[0] as Peak), container: '', bytes: sumOf([...killed, ...others]), isOfKill: true };
-  });
-  return sampled.concat(limits, pods);
+/** Of equal peaks, the last is returned. */
+function neediest<One extends EarlierPeak>(peaks: readonly One[], margin: Margin): One | undefined {
+  const byNeed = (a: One, b: One): number =>
+    coveringBytes(a, margin) - coveringBytes(b, margin) || a.peakBytes - b.peakBytes;
+  return peaks.toSorted(byNeed).at(-1);
 }
 
-function listPeaks({ first, rows }: NamedPeaks, isOwn: boolean): Peak[] {
-  return rows.flatMap(({ cluster, container, bytes: slots }) =>
-    slots.flatMap((bytes, i) =>
-      bytes > 0 ? { cluster: isOwn ? undefined : cluster, container, slot: first + i, bytes } : [],
-    ),
+/** A kill counts as a peak at its limit. Without a limit, only the samples count. */
+function killsIn({ covered, period, killsOf }: PeakSearch): (Peak & { readonly name: string })[] {
+  return covered.flatMap((from) =>
+    killsOf(from.template).flatMap((kill) => {
+      const { hour } = kill;
+      const [name, peakBytes] = [from.changes.todaysName(kill.container), limitAtKill(from.template, kill)];
+      const counts = hour >= period.first && countsAt(from, hour);
+      return name && peakBytes && counts ? { name, peakBytes, hour, from, isOfKill: true as const } : [];
+    }),
   );
 }
 
-/** Of equal peaks, the newest is named. */
-function highestOf(peaks: readonly Peak[]): Peak {
-  return peaks.reduce((a, b) => ((b.bytes - a.bytes || b.slot - a.slot) > 0 ? b : a));
+function hoursAround(hours: readonly number[], place: number): number {
+  const isHigh = (at: number): boolean => (hours[at] ?? 0) >= peakShare * (hours[place] ?? 0);
+  let [first, last] = [place, place];
+  while (isHigh(first - 1)) first--;
+  while (isHigh(last + 1)) last++;
+  return last - first + 1;
 }
 
-/**
- * Whether the workload ran in both clusters all along, so that it didn't move. A daily job may run at different hours in each,
- * so a day's difference is allowed.
- * @param seen the slots of the window in which the workload ran in its own cluster.
- */
-function ranAlongside(other: readonly Peak[], own: readonly Peak[], seen: SlotRange): boolean {
-  const ownSlots = [...new Set(own.map(({ slot }) => slot))];
-  const first = Math.min(seen.first, ...ownSlots);
-  const isNearOwn = ({ slot }: Peak): boolean =>
-    slot >= seen.first - slotsPerDay || ownSlots.some((one) => Math.abs(one - slot) <= slotsPerDay);
-  return other.every(isNearOwn) && other.some(({ slot }) => slot > first + slotsPerDay);
+/** The days from the first hour with usage until the end of the period. */
+export function daysWithData(templates: readonly Template[], period: HourRange): number {
+  const firstOf = ({ podPeaks }: Template): number =>
+    listHours(podPeaks, period).findIndex((bytes) => bytes >= 0);
+  const places = templates.map(firstOf).filter((place) => place >= 0);
+  return Math.max(1, Math.round((period.last - period.first - Math.min(...places)) / 24));
+}
+
+/** Returns undefined if the job had no run in the period. */
+export function judgeRuns(
+  counted: readonly CountedTemplate[],
+  current: readonly Template[],
+  period: HourRange,
+): Runs | undefined {
+  const { hours } = todaysNeeds(counted, period);
+  const last = hours.findLastIndex((bytes) => bytes >= 0);
+  if (last < 0) return undefined;
+  const first = hours.slice(0, last).findLastIndex(Number.isNaN) + 1;
+  return {
+    days: countRunDays(hours),
+    lastHour: period.first + last,
+    lastPeakBytes: highest(hours.slice(first)),
+    missingEvidence: missingEvidence(
+      evidenceOfWork(counted, current, { neededHours: hours, window: period }),
+    ),
+  };
 }

@@ -6,13 +6,15 @@ import type { KillProof } from '../../base/kubelet/kill-cause.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { MemoryScaling } from '../../rank/cluster/workloads/memory-autoscalers.ts';
-import type { KilledContainer, LimitPeak, SplitPod } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { KilledContainer, LimitPeak, LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
+import type { EarlierTemplate } from '../../rank/ledger/earlier-templates.ts';
 import type { TemplateSpec } from '../../rank/ledger/ledger.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';
 import type { RolloutKills } from '../../rank/ranking/workload-size.ts';
 import type { GateFacts } from './gate.ts';
 import type { LeakTrend } from './leaks.ts';
+import type { Margin } from './margin.ts';
 import type { RevisionNotes } from './rollbacks.ts';
 
 export type { KilledContainer };
@@ -34,9 +36,7 @@ export interface PastFacts extends Omit<GateFacts, 'requestBytes' | 'largestNode
   readonly hasUnreadPods?: true | undefined;
   /** Whether a HorizontalPodAutoscaler scales the workload by memory. */
   readonly hasMemoryAutoscaler?: MemoryScaling | undefined;
-  /** True if the window shows that older usage no longer counts, as after a fixed leak. */
-  readonly isPastObsolete?: true | undefined;
-  readonly splitInto?: SplitPod | undefined;
+  readonly splitInto?: readonly string[] | undefined;
   /** The worst leak among the workload's pods; undefined = none found. */
   readonly leak?: LeakTrend | undefined;
 }
@@ -65,6 +65,16 @@ export interface PodTemplate {
   readonly firstHour: number;
 }
 
+/** What was read of a workload outside the window, or under another name. */
+export interface EarlierPast {
+  readonly read: readonly EarlierTemplate[];
+  /** The peaks of pods that are known only by their names. They always count. */
+  readonly unowned: readonly EarlierTemplate[];
+  /** Older hours don't count, but show how a usage began. */
+  readonly firstHour: number;
+  readonly margin: Margin;
+}
+
 /** The past of a workload. Each array has one entry per hour of the window, oldest first; NaN = no data. Undefined is unknown. */
 export interface WorkloadHistory {
   readonly facts: PastFacts;
@@ -81,8 +91,8 @@ export interface WorkloadHistory {
   /** The most pods that ran at once in each hour. */
   readonly podCounts?: (() => readonly number[]) | undefined;
   /**
-   * `measuredHours`, adjusted to today's pods: with added containers, and without removed containers, fixed leaks and rolled-back
-   * releases.
+   * `measuredHours`, adjusted to today's pods: with added containers, and without removed containers and usage that a release
+   * has ended.
    */
   readonly hours?: readonly number[] | undefined;
   /** The adjusted hourly peaks of each container, by its current name. */
@@ -101,6 +111,11 @@ export interface WorkloadHistory {
   readonly lastQosClass?: QosClass | undefined;
   /** Notes on earlier revisions, or undefined if none matters. */
   readonly revisions?: RevisionNotes | undefined;
+  /** True if `hours` lacks usage that a lower request must still cover, because its beginning is not known. */
+  readonly hasUnplacedUsage?: boolean | undefined;
+  /** Judges the window together with earlier hours, and returns what a lower request must cover in addition to `hours`. */
+  readonly lookBack?: ((earlier: EarlierPast) => LookBack) | undefined;
+  readonly templates?: (() => readonly EarlierTemplate[]) | undefined;
 }
 
 /** Looks up the past of pods and workloads without sending queries. A history is valid until the ledger changes. */

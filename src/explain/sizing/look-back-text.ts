@@ -1,7 +1,7 @@
 /** What views say about the weeks before the window. */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
-import { formatDate } from '../../base/foundation/time.ts';
+import { formatDate, hourMs } from '../../base/foundation/time.ts';
 import { count } from '../../base/foundation/words.ts';
 import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
 import { type Recommendation, recommendRequest } from './recommendation.ts';
@@ -15,6 +15,21 @@ export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster, isOfKill }: 
   return `${isOfKill ? `up to ${amount} in an OOM kill` : amount} on ${formatDate(atMs)}${place}`;
 }
 
+/** Such as `4700Mi on 2026-12-30, over its request of 2048Mi`, for a job that had no run in the window. */
+export function lastRunText({
+  lookBack,
+  hourly,
+  requestBytes,
+}: Looked & Pick<SizingFacts, 'requestBytes'>): string | undefined {
+  if (hourly !== undefined || lookBack?.runs === undefined) return undefined;
+  const { lastPeakBytes, lastHour } = lookBack.runs;
+  const over =
+    requestBytes && lastPeakBytes > requestBytes
+      ? `, over its request of ${formatMebibytes(requestBytes)}`
+      : '';
+  return `${formatMebibytes(lastPeakBytes)} on ${formatDate((lastHour - 1) * hourMs)}${over}`;
+}
+
 /** Names the earlier peak if it decides the recommended amount. */
 export function decidingPeakText({ lookBack }: Looked, recommendation: Recommendation): string | undefined {
   const decides = recommendation.abstention === undefined && recommendation.setBy === 'earlier_peak';
@@ -26,11 +41,11 @@ export function decidingPeakOf(
   facts: Omit<SizingFacts, 'margin'>,
   margin: SizingFacts['margin'],
 ): string | undefined {
-  if ((facts.lookBack?.peakBytes ?? 0) <= (facts.hourly?.peakBytes ?? 0)) return undefined;
+  if (facts.lookBack?.peakBytes === undefined) return undefined;
   return decidingPeakText(facts, recommendRequest({ ...facts, margin }));
 }
 
-/** If earlier weeks don't count, as after a fixed leak, a lower request covers the days that do. */
+/** A source without earlier weeks has only the days of its window. */
 export function coveredDays({ lookBack, hourly }: Looked): number {
   return lookBack?.days ?? Math.max(1, Math.round((hourly?.spanHours ?? 0) / 24));
 }

@@ -11,7 +11,7 @@ import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts'
 import type { Ledger, Template, TemplateContainer } from '../../rank/ledger/ledger.ts';
 import { peakOfPod, requestOfSpec } from '../../rank/ledger/pod-peaks.ts';
 import type { WorkloadTemplates } from '../../rank/ledger/workloads.ts';
-import type { CountedTemplate } from './todays-containers.ts';
+import { type CountedTemplate, countedHours } from './todays-containers.ts';
 
 /** Returns Infinity if a container has no limit, or not all containers are known. */
 function sumOfLimits(containers: readonly TemplateContainer[]): number {
@@ -66,8 +66,10 @@ export function requestRatios(
   });
   if (!addsUp) return undefined;
   return counted
-    .map(({ template }) =>
-      listHours(template.podPeaks, window).map((bytes) => bytes / (requests.get(template) ?? Number.NaN)),
+    .map((one) =>
+      countedHours(one, one.template.podPeaks, window).map(
+        (bytes) => bytes / (requests.get(one.template) ?? Number.NaN),
+      ),
     )
     .reduce(higherHours, listHours(undefined, window));
 }

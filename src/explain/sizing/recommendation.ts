@@ -1,6 +1,12 @@
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import type { Abstention, Confidence, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
-import { earlierFloorBytes, lackTexts, missingProof } from './cut-proof.ts';
+import type {
+  Abstention,
+  Confidence,
+  EarlierPeak,
+  LookBack,
+  SizingFacts,
+} from '../../rank/cluster/workloads/workload-figures.ts';
+import { lackTexts, missingProof } from './cut-proof.ts';
 import {
   fitsNodes,
   isPossiblePeak,
@@ -32,6 +38,7 @@ export const abstentions = {
   history_unread: 'its history has not been read',
   ...lackTexts,
   no_data: 'no memory usage is known',
+  no_recent_run: 'it had no run in the window',
   short_history: 'less than six hours of data',
   memory_autoscaler:
     'scaled on memory by a HorizontalPodAutoscaler: another request changes the number of pods',
@@ -118,6 +125,30 @@ export function limitAfterKill(limitBytes: number, margin: Margin): number {
   return margin === 'auto' ? roundAmount(bytes, limitBytes * share) : bytes;
 }
 
+/** An earlier peak gets the margin of a flat line. A kill keeps its wide one, because its need is still unknown. */
+export function coveringBytes({ peakBytes, isOfKill }: EarlierPeak, margin: Margin): number {
+  if (isOfKill) return limitAfterKill(peakBytes, margin);
+  return withMargin(peakBytes, margin, { observedHours: 24, medianBytes: peakBytes });
+}
+
+/** The least that an earlier peak leaves of an amount. It raises nothing. */
+export function earlierFloorBytes(
+  { peakBytes, isOfKill }: Partial<Pick<LookBack, 'peakBytes' | 'isOfKill'>> = {},
+  todayBytes: number | undefined,
+  margin: Margin,
+): number {
+  return peakBytes ? Math.min(todayBytes ?? 0, coveringBytes({ peakBytes, isOfKill }, margin)) : 0;
+}
+
+/** What the earlier weeks ask for. Only a limit that kills its container is raised for them. */
+function earlierNeedBytes(facts: SizingFacts, hourly: HourlyPeaks): number {
+  const { lookBack, requestBytes, margin, sparedBytes = 0 } = facts;
+  const { peakBytes = 0, isOfKill, killedPeakBytes } = lookBack ?? {};
+  if (killedPeakBytes) return coveringBytes({ peakBytes: killedPeakBytes }, margin) + sparedBytes;
+  if (wasKilled(facts)) return 0;
+  return isOfKill || peakBytes > hourly.peakBytes ? earlierFloorBytes(lookBack, requestBytes, margin) : 0;
+}
+
 type Proposal = Extract<Recommendation, { readonly abstention: undefined }>;
 
 /** A rare peak doesn't raise the request. It may be a need, though, so the request is not lowered either. */
@@ -144,10 +175,9 @@ function proposeRequest(facts: SizingFacts, hourly: HourlyPeaks): Proposal {
   const usualMargin = marginShare(measuredNeedBytes(facts, hourly), facts.margin, hourly);
   const margin = marginOf(facts, hourly, usualMargin);
   const ofWindow = neededRequest(facts, hourly, margin);
-  const earlierBytes = earlierFloorBytes(facts.lookBack?.peakBytes, facts.requestBytes, facts.margin);
-  const isEarlierHigher =
-    (facts.lookBack?.peakBytes ?? 0) > hourly.peakBytes && earlierBytes > ofWindow.bytes;
-  const needed = isEarlierHigher ? ({ setBy: 'earlier_peak', bytes: earlierBytes } as const) : ofWindow;
+  const earlierBytes = earlierNeedBytes(facts, hourly);
+  const needed =
+    earlierBytes > ofWindow.bytes ? ({ setBy: 'earlier_peak', bytes: earlierBytes } as const) : ofWindow;
   const highest = [
     needed,
     { setBy: 'minimum', bytes: MINIMUM_REQUEST_BYTES } as const,
@@ -217,6 +247,7 @@ function abstentionOf(facts: SizingFacts): Abstention | undefined {
     ['static_pods', facts.isStatic],
     ['doubtful_inputs', facts.isDoubted === true],
     ['history_unread', facts.isHistoryRead === false],
+    ['no_recent_run', hourly === undefined && facts.lookBack?.runs !== undefined],
     // A peak below 1 MiB is only the sandbox of a pod that never started.
     ['no_data', (hourly?.peakBytes ?? 0) < mebibyte && !needsHigherLimit],
     ['impossible_peak', !isPossiblePeak(facts, hourly?.peakBytes ?? 0)],

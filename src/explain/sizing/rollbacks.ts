@@ -53,7 +53,7 @@ interface Releases {
   /** The templates of revisions that were rolled back. */
   readonly undone: ReadonlySet<Template>;
   /** @param peakAt the index of the peak among the hours of the window. */
-  notesFor(peakAt: number): RevisionNotes | undefined;
+  notesFor(peakAt: number, counted: ReadonlySet<Template>): RevisionNotes | undefined;
 }
 
 const noReleases: Releases = { undone: new Set(), notesFor: () => undefined };
@@ -72,7 +72,7 @@ interface TemplatesRevision extends Revision {
   readonly templates: readonly Template[];
 }
 
-export function releasesOf({ all, current }: WorkloadTemplates, window: HourRange): Releases {
+export function releasesOf({ all, current }: Omit<WorkloadTemplates, 'lives'>, window: HourRange): Releases {
   if (all.length < 2) return noReleases;
   const peaks = new Map(all.map((one) => [one, listHours(one.podPeaks, window)]));
   const peaksOf = (templates: readonly Template[]): number[] =>
@@ -94,10 +94,11 @@ export function releasesOf({ all, current }: WorkloadTemplates, window: HourRang
   const undone = findRolledBack(revisions);
   return {
     undone: new Set(undone.flatMap(({ templates }) => templates)),
-    notesFor(peakAt) {
-      const others = revisions.filter((one) => !undone.includes(one));
+    notesFor(peakAt, counted) {
+      const leftOut = undone.filter(({ templates }) => !templates.some((template) => counted.has(template)));
+      const others = revisions.filter((one) => !leftOut.includes(one));
       const peakRevisions = earlierRevisionsAt(others, places.indexOf(peakAt), places.length);
-      const rolledBack = undone.map(({ name }) => name);
+      const rolledBack = leftOut.map(({ name }) => name);
       return peakRevisions.length + rolledBack.length === 0 ? undefined : { peakRevisions, rolledBack };
     },
   };

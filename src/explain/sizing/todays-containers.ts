@@ -1,8 +1,7 @@
 /** What the usage of an earlier template means for the containers that a workload has today. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
-import type { SplitPod } from '../../rank/cluster/workloads/workload-figures.ts';
-import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
+import { type HourRow, higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
 import { type ContainerSizes, findSuccessors } from './successors.ts';
 
@@ -53,29 +52,33 @@ export function compareContainers(template: Template, current: readonly Template
 export interface CountedTemplate {
   readonly template: Template;
   readonly changes: ContainerChanges;
+  /** The hours that don't. */
+  readonly leftOut?: readonly HourRange[];
+}
+
+export function countsAt({ leftOut = [] }: CountedTemplate, hour: number): boolean {
+  return !leftOut.some(({ first, last }) => first <= hour && hour <= last);
+}
+
+/** Lists one of the template's rows, with NaN in the hours that don't count. */
+export function countedHours(
+  { leftOut = [] }: CountedTemplate,
+  row: HourRow | undefined,
+  window: HourRange,
+): number[] {
+  const hours = listHours(row, window);
+  const placeOf = (hour: number): number => Math.max(0, hour - window.first);
+  for (const { first, last } of leftOut) hours.fill(Number.NaN, placeOf(first), placeOf(last + 1));
+  return hours;
 }
 
 /** Returns today's containers, unless one container has always used all of the pod's memory. */
 export function splitInto(
   counted: readonly CountedTemplate[],
   current: readonly Template[],
-  containers: () => ReadonlyMap<string, readonly number[]>,
-): SplitPod | undefined {
+): readonly string[] | undefined {
   const names = [...new Set(current.flatMap((template) => [...lastingContainers(template).keys()]))];
-  const removed = counted.flatMap(({ template, changes }) =>
-    changes.hasRemoved
-      ? [...lastingContainers(template).keys()].filter((name) => !changes.todaysName(name))
-      : [],
-  );
-  if (names.length < 2 && removed.length === 0) return undefined;
-  const added = counted.flatMap(({ changes }) => changes.added);
-  return {
-    names,
-    ...(removed.length > 0 && { removed }),
-    ...(added.length > 0 && {
-      addedBytes: new Map(added.map((name) => [name, highest(containers().get(name) ?? [])])),
-    }),
-  };
+  return names.length > 1 || counted.some(({ changes }) => changes.hasRemoved) ? names : undefined;
 }
 
 /** The hours of each container, by today's name. Containers that were merged into one add up. */
@@ -91,11 +94,12 @@ export function hoursOfContainers(
   return all;
 }
 
-function keptContainers({ template, changes }: CountedTemplate, window: HourRange): Map<string, number[]> {
+function keptContainers(counted: CountedTemplate, window: HourRange): Map<string, number[]> {
+  const { template, changes } = counted;
   const kept = new Map<string, number[]>();
   for (const [container, row] of template.containerPeaks) {
     const name = changes.todaysName(container);
-    if (name !== undefined) kept.set(name, addHours(listHours(row, window), kept.get(name)));
+    if (name !== undefined) kept.set(name, addHours(countedHours(counted, row, window), kept.get(name)));
   }
   return kept;
 }
@@ -108,7 +112,7 @@ function addHours(a: number[], b: readonly number[] | undefined): number[] {
 /** Returns the hourly peaks of the template's pods, without the containers that were removed since. */
 export function hoursWithoutRemoved(counted: CountedTemplate, window: HourRange): number[] {
   const { template, changes } = counted;
-  const hours = listHours(template.podPeaks, window);
+  const hours = countedHours(counted, template.podPeaks, window);
   // Until kube-state-metrics lists a pod, its usage goes to its predecessor of the same name. `addedBytes` would count it again.
   const early = changes.added
     .filter((name) => template.containerPeaks.has(name))

@@ -1,7 +1,7 @@
 /**
- * Decides which parts of a workload's past show what it needs today. Each rule is a filter on templates or hours.
+ * Judges a workload's past: the window, and for a lower request also the earlier weeks. `counted-hours.ts` says which hours count.
  *
- * The OOM kills of a fixed leak or a rolled-back release don't raise the recommended request, but they keep it from being
+ * The OOM kills of usage that a release has ended don't raise the recommended request. Within the window, they keep it from being
  * lowered. A workload without pods is judged by its last template.
  */
 
@@ -14,17 +14,31 @@ import type { MemoryScaling } from '../../rank/cluster/workloads/memory-autoscal
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import { changedRequests } from '../../rank/ledger/changed-requests.ts';
+import {
+  type EarlierTemplate,
+  type HourlyKill,
+  hourlyKillOf,
+  joinTemplates,
+} from '../../rank/ledger/earlier-templates.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import { type MeasuredHours, measuredHours } from '../../rank/ledger/hour-states.ts';
 import { killKey, killsByTemplate, nodeOfKill } from '../../rank/ledger/kills.ts';
-import { firstHourOf, type Ledger, type Template } from '../../rank/ledger/ledger.ts';
+import { firstHourOf, type Ledger, type Template, templateKey } from '../../rank/ledger/ledger.ts';
 import { podCountsOf } from '../../rank/ledger/pod-counts.ts';
 import type { PodHistory } from '../../rank/ledger/pod-history.ts';
-import { keyOfPod, peakOfPod, requestOfSpec } from '../../rank/ledger/pod-peaks.ts';
+import { keyOfPod, requestOfSpec } from '../../rank/ledger/pod-peaks.ts';
 import { hadPodLevelResources, qosOfTemplate } from '../../rank/ledger/qos-class.ts';
 import { type UnattributedPeaks, unattributedPeaks } from '../../rank/ledger/unattributed.ts';
-import { indexWorkloads, type WorkloadIndex, type WorkloadTemplates } from '../../rank/ledger/workloads.ts';
+import {
+  indexWorkloads,
+  type WorkloadIndex,
+  type WorkloadTemplates,
+  withoutOtherRoles,
+} from '../../rank/ledger/workloads.ts';
+import { countPast, type Past, type TodaysNeeds, todaysNeeds } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
+import { daysWithData, findEarlierPeaks, judgeRuns } from './earlier-weeks.ts';
+import { ordinaryHours } from './ended-usage.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import type { History, KillFacts, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills, type KilledTemplate, killsByHour } from './kills.ts';
@@ -32,17 +46,8 @@ import type { LeakTrend } from './leaks.ts';
 import { findLimitPeak, hasTodaysLimits } from './limit-peak.ts';
 import { isPeakAboveLimit, lowestLimitOf, requestCeiling, requestRatios } from './past-amounts.ts';
 import { withoutEpisodes } from './rare-peak.ts';
-import { firstHourAfterCut, firstHourAfterLeak } from './revisions.ts';
-import { releasesOf } from './rollbacks.ts';
 import { findRolloutKills } from './rollout-kills.ts';
-import {
-  addedBytes,
-  type CountedTemplate,
-  compareContainers,
-  hoursOfContainers,
-  hoursWithoutRemoved,
-  splitInto,
-} from './todays-containers.ts';
+import { type CountedTemplate, compareContainers, countsAt, splitInto } from './todays-containers.ts';
 
 /** The facts that are read along with the ledger, and how far the ledger can be trusted. */
 interface Circumstances {
@@ -151,72 +156,39 @@ function lacksKillsOf(
   return lacksKills?.(cluster, hasSidecar) ?? false;
 }
 
-interface CountedPast {
-  readonly counted: readonly CountedTemplate[];
-  /** The hourly peaks that belong to no template. */
-  readonly summary: number[];
-  readonly running: readonly Pod[];
-  readonly limitBytes: number | undefined;
-}
-
-interface TodaysNeeds {
-  readonly hours: number[];
-  /** Computed when it is first called, because few workloads need it. */
-  containerHours(): ReadonlyMap<string, readonly number[]>;
-  readonly fix: Fix;
-}
-
-/** What a pod with today's containers would have needed in each hour. The hours before a fix are left out. */
-function todaysNeeds(
-  { counted, summary, running, limitBytes }: CountedPast,
-  reading: IndexedLedger,
-): TodaysNeeds {
-  const { window } = reading;
-  const kept = counted.map((template) => hoursWithoutRemoved(template, window));
-  const fix = findFix(kept.reduce(higherHours, summary), running, limitBytes, reading);
-  const sinceFix = (hours: readonly number[]): number[] => hours.slice().fill(Number.NaN, 0, fix.at);
-  let containers: ReadonlyMap<string, readonly number[]> | undefined;
-  const containerHours = (): ReadonlyMap<string, readonly number[]> => {
-    containers ??= new Map(
-      [...hoursOfContainers(counted, window)].map(([name, hours]) => [name, sinceFix(hours)]),
-    );
-    return containers;
-  };
-  const needs = counted.map((template, i) => {
-    const added = addedBytes(template, containerHours);
-    const peaks = kept[i] ?? [];
-    return added === 0 ? peaks : peaks.map((bytes) => bytes + added);
-  });
-  const read = sinceFix(needs.reduce(higherHours, summary));
-  return { hours: reading.hasUsageOfNow ? read : withUsageNow(read, running), containerHours, fix };
-}
-
 function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: IndexedLedger): WorkloadHistory {
   const { ledger, window } = reading;
   const templates = reading.index.templatesOf(workload, running);
   const { all, current } = templates;
-  const { undone, notesFor } = releasesOf(templates, window);
-  const counted = all
-    .filter((template) => !undone.has(template) && !template.spec.isSummary)
-    .map((template): CountedTemplate => ({ template, changes: compareContainers(template, current) }));
+  const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
+  const past: Past = {
+    all,
+    current,
+    period: window,
+    isInRuns: workload.kind === 'CronJob' || reading.index.familyOf(workload) !== undefined,
+    killsOf: (template) => killsOf(template).map(hourlyKillOf),
+  };
+  const { counted, covered, hadLeak, notesFor } = countPast(past);
   const limitBytes = lowestLimitOf(current);
   const measured = measure(all, window);
-  const { hours, containerHours, fix } = todaysNeeds(
-    { counted, summary: measured.summary, running, limitBytes },
-    reading,
-  );
-  const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
+  function needsOf(some: readonly CountedTemplate[]): Omit<TodaysNeeds, 'ofTemplates'> {
+    const { hours: own, containerHours } = todaysNeeds(some, window);
+    const read = higherHours(own, measured.summary);
+    return { hours: reading.hasUsageOfNow ? read : withUsageNow(read, running), containerHours };
+  }
+  const { hours, containerHours } = needsOf(counted);
+  const detached = (): EarlierTemplate[] =>
+    all.map((one) => ({ ...one, owner: workload, kills: past.killsOf(one) }));
   const oomKills = all.flatMap(killsOf).reduce((sum, { count }) => sum + count, 0);
   const lacksKills = lacksKillsOf(workload, all, reading);
   const areKillsKnown = reading.areKillsKnown && !lacksKills;
   const failedRuns = reading.failedRunsOf(workload);
-  const fixedAtMs = (window.first + fix.at - 1) * hourMs;
   const killed =
     oomKills === 0
       ? undefined
       : counted.map((entry) => ({
           ...entry,
-          kills: killsOf(entry.template).filter(({ atMs }) => atMs > fixedAtMs),
+          kills: killsOf(entry.template).filter((kill) => countsAt(entry, hourlyKillOf(kill).hour)),
         }));
   const judge = (some: readonly KilledTemplate[], episodes: readonly number[]): KillFacts =>
     judgeKills(
@@ -242,23 +214,19 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
         ownsItsPeaks: reading.unattributed(workload) <= highest(hours) * unattributedRatio,
         ...evidenceOfWork(counted, current, { neededHours: hours, window }),
       }),
-      isPastObsolete: fix.at > 0 || undefined,
-      splitInto: splitInto(counted, current, containerHours),
+      splitInto: splitInto(counted, current),
       ...(reading.isLate(workload.cluster) &&
         templates.lives.some((life) => !life?.specs.length) && { hasUnreadPods: true }),
       changedRequests: changedRequests(templates, running, window),
       hasMemoryAutoscaler: reading.hasMemoryAutoscaler(workload),
-      leak: fix.wasLeak ? undefined : worstLeak(running, reading),
+      leak: hadLeak ? undefined : worstLeak(running, reading),
     },
     firstHour: window.first,
     kills: killed && killsByHour(killed, window, judge),
     requestCeiling: () => requestCeiling(current, containerHours),
     limitPeak() {
       const same = counted.filter((one) => hasTodaysLimits(one, current));
-      const needs =
-        same.length === counted.length
-          ? { hours, containerHours }
-          : todaysNeeds({ counted: same, summary: measured.summary, running, limitBytes }, reading);
+      const needs = same.length === counted.length ? { hours, containerHours } : needsOf(same);
       return findLimitPeak(current, highest(needs.hours), needs.containerHours);
     },
     measuredHours: measured.all,
@@ -279,7 +247,45 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     lastNode: current[0]?.lastSeen?.node,
     lastQosClass: current[0] && qosOfTemplate(current[0]),
     revisions: notesFor(hours.lastIndexOf(highest(hours))),
+    hasUnplacedUsage: covered !== counted,
+    templates: detached,
+    lookBack({ read, unowned, firstHour, margin }) {
+      // Without other hours, the verdict on the window stands.
+      const whole = read.length === 0 ? past : joinedPast(past, [...read, ...detached()], firstHour);
+      const owned = whole === past ? covered : countPast(whole).covered;
+      const named = unowned.map((template) => ({ template, changes: compareContainers(template, current) }));
+      const period = { first: firstHour, last: window.last };
+      const { containers, ...peak } = findEarlierPeaks({
+        covered: [...owned, ...named],
+        period,
+        killsOf: whole.killsOf,
+        cluster: workload.cluster,
+        margin,
+        isInWindow: (hour, bytes) =>
+          hour > window.first + leavingHours && bytes <= (hours[hour - window.first] ?? 0),
+      });
+      return {
+        days: daysWithData([...whole.all, ...unowned], period),
+        ...peak,
+        ...(containers && splitInto(counted, current) && { containers }),
+        ...(past.isInRuns && whole !== past && { runs: judgeRuns(owned, whole.current, period) }),
+      };
+    },
   };
+}
+
+/** A look-back is used for a while, so it includes the hours that leave the window meanwhile. */
+const leavingHours = 2;
+
+/** Joins the window's templates with those of earlier hours, including the week that shows how the oldest usage began. */
+function joinedPast(past: Past, templates: readonly EarlierTemplate[], firstHour: number): Past {
+  const period = { first: firstHour - ordinaryHours, last: past.period.last };
+  const joined = joinTemplates(templates, period);
+  const currentKeys = past.current.map(({ spec }) => templateKey(spec));
+  const current = joined.filter(({ spec }) => currentKeys.includes(templateKey(spec)));
+  const kills = new Map<Template, readonly HourlyKill[]>(joined.map((one) => [one, one.kills]));
+  const all = withoutOtherRoles(joined, current, period);
+  return { ...past, all, current, period, killsOf: (template) => kills.get(template) ?? [] };
 }
 
 function podTemplates(
@@ -343,38 +349,6 @@ function measure(templates: readonly Template[], window: HourRange): Measured {
   return {
     all: higherHours(read, summary),
     summary: summary.map((bytes, i) => ((read[i] ?? Number.NaN) >= bytes ? Number.NaN : bytes)),
-  };
-}
-
-/** If replaced pods peaked this many times higher than the current ones, the cause may have been fixed since. */
-const apartRatio = 1.2;
-
-interface Fix {
-  /** The index of the first hour that counts. */
-  readonly at: number;
-  readonly wasLeak: boolean;
-}
-
-/** Earlier hours don't count if they had a leak that is fixed, or usage that was cut for good. */
-function findFix(
-  hours: readonly number[],
-  running: readonly Pod[],
-  limitBytes: number | undefined,
-  reading: IndexedLedger,
-): Fix {
-  const none = { at: 0, wasLeak: false };
-  const peakBytes = highest(hours);
-  let podHours = 0;
-  for (const pod of running) {
-    const podPeak = peakOfPod(reading.ledger, pod, reading.window);
-    if (podPeak !== undefined && peakBytes <= podPeak.peakBytes * apartRatio) return none;
-    podHours = Math.max(podHours, podPeak?.observedHours ?? 0);
-  }
-  if (podHours === 0) return none;
-  const afterLeak = firstHourAfterLeak(hours, podHours);
-  return {
-    at: afterLeak ?? firstHourAfterCut(hours, limitBytes ?? Infinity) ?? 0,
-    wasLeak: afterLeak !== undefined,
   };
 }
 

@@ -15,7 +15,7 @@ import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { Namesake } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ScopedReview } from './choice.ts';
 import type { Decision } from './decision.ts';
-import { type IdleCluster, idleClusterText, loweredParts } from './idle-clusters.ts';
+import { idleClusterText, loweredParts, type OtherCluster } from './idle-clusters.ts';
 import { busierNamesake, namesakeKey, namesakeOf, needOf, ownParts, runSameAmounts } from './namesakes.ts';
 import { isSmall, patchWith, type ReviewPatch } from './patch-plan.ts';
 import { planOf, type SettledChange } from './plan.ts';
@@ -31,7 +31,7 @@ export interface Fleet {
   /** The clusters that ran a workload of this name, but could not be reviewed. */
   readonly unreadOf?: ((workload: WorkloadKey) => readonly string[]) | undefined;
   /** The running clusters that had a workload of this name, but whose review lacks it. */
-  readonly idleOf?: ((workload: WorkloadKey) => readonly IdleCluster[]) | undefined;
+  readonly idleOf?: ((workload: WorkloadKey) => readonly OtherCluster[]) | undefined;
 }
 
 /** The workloads that take their amounts from one file, each in another cluster. */

@@ -8,7 +8,7 @@ import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
 import { ownParts } from './namesakes.ts';
 import type { ReviewPatch } from './patch-plan.ts';
 
-export interface IdleCluster {
+export interface OtherCluster {
   readonly cluster: string;
   /** The highest bytes by the container's name. */
   readonly peaks: ReadonlyMap<string, number>;
@@ -27,7 +27,7 @@ export function loweredParts({ own }: ReviewPatch): readonly ContainerSizing[] {
 }
 
 /** Returns the reason against a change, if one of the clusters has used more than it leaves. */
-export function idleClusterText(change: ReviewPatch, clusters: readonly IdleCluster[]): string | undefined {
+export function idleClusterText(change: ReviewPatch, clusters: readonly OtherCluster[]): string | undefined {
   for (const { cluster, peaks } of clusters)
     for (const { name, recommendedRequestBytes = 0 } of loweredParts(change)) {
       const bytes = peakOf(name, change, peaks);
@@ -38,7 +38,7 @@ export function idleClusterText(change: ReviewPatch, clusters: readonly IdleClus
 }
 
 /** A container without a peak may have had a name that none of today's has. */
-function peakOf(name: string, { review }: ReviewPatch, peaks: IdleCluster['peaks']): number {
+function peakOf(name: string, { review }: ReviewPatch, peaks: OtherCluster['peaks']): number {
   if (review.podLevel) return peaks.values().reduce((sum, bytes) => sum + bytes, 0);
   const others = [...peaks].filter(([one]) => !ownParts(review).some((today) => today.name === one));
   return peaks.get(name) ?? Math.max(0, ...others.map(([, bytes]) => bytes));

@@ -139,7 +139,7 @@ export function sizeWorkload(
   const coversEarlier =
     isCut &&
     (recommendation.setBy !== 'earlier_peak' ||
-      (summary.splitInto?.names ?? []).every((name) => summary.lookBack?.containerBytes?.has(name)));
+      (summary.splitInto ?? []).every((name) => summary.lookBack?.containers?.has(name)));
   const need =
     recommendation.abstention === undefined
       ? {
@@ -149,7 +149,7 @@ export function sizeWorkload(
           changesLimits,
           keepsLimits: settings.keepsLimits && isBurstable,
           onlyRaisesLimits: settings.onlyRaisesLimits || !mayLowerLimits(summary) || !coversEarlier,
-          earlierBytes: summary.lookBack?.containerBytes,
+          earlierPeaks: summary.lookBack?.containers,
           killed: wasKilled(summary) || summary.missingEvidence || onlyRaises ? killed : undefined,
           rareEpisodes: rarePeak?.peakHours.map((hour) => hour - (history.firstHour ?? 0)),
           keepsRequests: onlyRaises && recommendation.requestBytes === requestBytes && killed.length === 0,
@@ -257,7 +257,7 @@ export function withRaisedLimits(
 }
 
 /** Overrides for a capped request. The cap may be below the peak, so no limit is lowered, and no margin may exceed the cap. */
-const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true, earlierBytes: undefined } as const;
+const underCap = { margin: 0, containerMargin: 0, onlyRaisesLimits: true, earlierPeaks: undefined } as const;
 
 interface SizedTemplate extends Pick<SizedWorkload, 'spec' | 'isBurstable'> {
   /** The request of each counted pod, because they differ during a rollout. */

@@ -47,6 +47,17 @@ export function createRowPool(hoursKept: number): RowPool {
   };
 }
 
+/** Returns a row of its own that is only as long as the hours with data, or undefined if there are none. */
+export function rowOfHours(hours: readonly number[], firstHour: number): HourRow | undefined {
+  const hasData = (value: number): boolean => value >= 0;
+  const [from, to] = [hours.findIndex(hasData), hours.findLastIndex(hasData)];
+  if (from < 0) return undefined;
+  const hoursKept = to - from + 1;
+  const slots = new Float32Array(hoursKept);
+  for (let i = from; i <= to; i++) slots[(firstHour + i) % hoursKept] = hours[i] as number;
+  return { block: { slots, hoursKept }, start: 0, lastHour: firstHour + to };
+}
+
 /** NaN = no data. */
 export function peakAt({ block: { slots, hoursKept }, start, lastHour }: HourRow, hour: number): number {
   return hour > lastHour || hour <= lastHour - hoursKept

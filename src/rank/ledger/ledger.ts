@@ -216,7 +216,7 @@ export function isService({ spec }: Template): boolean {
   return serviceKinds.includes(spec.creator.kind);
 }
 
-function templateKey(spec: TemplateSpec): string {
+export function templateKey(spec: TemplateSpec): string {
   return JSON.stringify(spec);
 }
 

@@ -78,7 +78,11 @@ const maxRolloutHours = 2;
  * Drops the templates of an operator's other roles. A differing template that ran at the same time as the current one is another
  * role; one that only overlapped it during a rollout is the same role, renamed.
  */
-function withoutOtherRoles(owned: Template[], current: readonly Template[], window: HourRange): Template[] {
+export function withoutOtherRoles(
+  owned: Template[],
+  current: readonly Template[],
+  window: HourRange,
+): Template[] {
   const [currentTemplate] = current;
   if (currentTemplate?.spec.stem === undefined) return owned;
   const differs = (other: Template): boolean =>

@@ -14,7 +14,6 @@ import type {
   LimitPeak,
   OtherDays,
   SizingFacts,
-  SplitPod,
 } from '../cluster/workloads/workload-figures.ts';
 import type { ChangedRequest } from '../ledger/changed-requests.ts';
 
@@ -53,7 +52,8 @@ interface WeekDetails {
   readonly isNearLimit?: true | undefined;
   /** Its containers with OOM kills that are not fixed yet, the most urgent first. */
   readonly killedContainers?: readonly KilledContainer[] | undefined;
-  readonly splitInto?: SplitPod | undefined;
+  /** Today's containers, if it has several or had one that is gone. */
+  readonly splitInto?: readonly string[] | undefined;
   /** Set if its OOM kills began after its last rollout. */
   readonly rolloutKills?: RolloutKills | undefined;
   /** Runs that failed for a reason that isn't exported. Undefined if there were none. */

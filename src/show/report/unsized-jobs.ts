@@ -4,6 +4,7 @@ import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isEnoughForCut, minRunDays } from '../../explain/sizing/hourly-peaks.ts';
+import { lastRunText } from '../../explain/sizing/look-back-text.ts';
 import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { belowRequestThresholds } from '../../plan/review/excess.ts';
@@ -19,7 +20,20 @@ export function unsizedJobRemarks({ workloads }: Pick<Review, 'workloads'>): rea
   return sentences(
     changed.length > 0 &&
       `The template of ${enumerate(changed)} already has other amounts or containers than the last run had. Review again after the next run.`,
+    ...overRequestRemarks(workloads),
     ...oversizedRemarks(workloads.filter((one) => !isChanged(one))),
+  );
+}
+
+/** The window has no run of these jobs, so no table shows that their next one will be over its request. */
+function overRequestRemarks(workloads: readonly WorkloadReview[]): readonly string[] {
+  const over = workloads.flatMap((job) => {
+    const run = lastRunText(job);
+    const isOver = (job.lookBack?.runs?.lastPeakBytes ?? 0) > (job.requestBytes || Infinity);
+    return run && isOver ? `${shortNameOf(job)} (${run})` : [];
+  });
+  return sentences(
+    over.length > 0 && `A run before the window exceeded the request of ${enumerate(over, maxNamedJobs)}.`,
   );
 }
 

@@ -1,12 +1,13 @@
 /** The extras that read the weeks before the window. A lower request and an offer of nodes each wait for theirs. */
 
 import { groupBy } from '../../base/foundation/maps.ts';
-import { withLookBack } from '../../plan/review/workload-summary.ts';
+import { needsEarlierWeeks, withLookBack } from '../../plan/review/earlier-evidence.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
-import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
+import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
-import type { LookedBack } from '../../rank/ledger/looked-back.ts';
+import { type LookedBack, noWorkloadPasts } from '../../rank/ledger/looked-back.ts';
 import type { PoolDay } from '../../rank/ledger/pool-days.ts';
 import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import { mapWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -18,18 +19,22 @@ import { poolNames, poolWeek } from './pool-facts.ts';
 import { sizing } from './sizing.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 
-const awaitsLookBack = ({ missingEvidence }: WorkloadSummary): boolean =>
-  missingEvidence === 'look_back_unread';
+/** A result from before the window lost the beginning of a usage doesn't cover that usage. */
+const keyOf = ({ workload, lookBack: unplaced }: WorkloadSummary): string =>
+  joinKey(workloadKeyText(workload), String(unplaced !== undefined));
 
 interface LookBacks {
-  /** By `workloadKeyText`. */
   readonly results: ReadonlyMap<string, LookBack>;
   readonly clusters: string;
 }
 
 const clusterText = ({ nodes }: Snapshot): string => clustersIn(nodes).join();
 
-export const lookBack: SnapshotExtra<LookBacks, Pick<CoreFacts, 'lookedBack'>, LookedBack['workloads']> = {
+export const lookBack: SnapshotExtra<
+  LookBacks,
+  Pick<CoreFacts, 'lookedBack' | 'ledger'>,
+  LookedBack['workloads']
+> = {
   name: 'look_back',
   subject: 'workloads',
   what: 'the earlier weeks of workloads',
@@ -38,31 +43,46 @@ export const lookBack: SnapshotExtra<LookBacks, Pick<CoreFacts, 'lookedBack'>, L
   needs: [sizing],
   interval: every(
     60,
-    'Earlier weeks of the workloads that may get a lower request',
-    'another workload may get one, or the clusters change',
+    'Earlier weeks of the workloads that may get a lower request, run seldom, or are killed at their limit',
+    'another workload needs them, or the clusters change',
   ),
-  createMemory: (_client, { lookedBack }) => lookedBack?.workloads ?? new Map(),
+  createMemory: (_client, { lookedBack }) => lookedBack?.workloads ?? noWorkloadPasts(),
   isTriggered: ({ snapshot }, { results, clusters }) =>
     clusters !== clusterText(snapshot) ||
-    snapshot.workloads.some((one) => awaitsLookBack(one) && !results.has(workloadKeyText(one.workload))),
-  run(question, { snapshot }, { memory: known }) {
+    snapshot.workloads.some((one) => needsEarlierWeeks(one) && !results.has(keyOf(one))),
+  run(question, { snapshot, ledger }, { memory: known }) {
     const { workloads, nodes, inputs, windowSeconds, lookBackSeconds = windowSeconds } = snapshot;
     const clusters = clusterText(snapshot);
-    return readLookBacks(workloads.filter(awaitsLookBack), {
+    const candidates = workloads.filter(needsEarlierWeeks);
+    return readLookBacks(candidates, {
       ...question,
       usage: usageSourceOf({ usageMetric: inputs.find(({ id }) => id === 'pod_usage')?.source }),
       windowMs: 1000 * windowSeconds,
       lookBackMs: 1000 * lookBackSeconds,
       clusters: clustersIn(nodes),
+      margin: snapshot.requestMargin,
+      podsOf: podLookup(candidates.length > 0 ? nodes : []),
+      ledger,
       known,
-    }).then((results) => ({ results, clusters }));
+    }).then((found) => ({
+      results: new Map(found.entries().map(([summary, result]) => [keyOf(summary), result])),
+      clusters,
+    }));
   },
   apply: (snapshot, { results }) =>
     mapWorkloads(snapshot, (summary) => {
-      const result = awaitsLookBack(summary) && results.get(workloadKeyText(summary.workload));
+      const result = needsEarlierWeeks(summary) && results.get(keyOf(summary));
       return result ? withLookBack(summary, result, { margin: snapshot.requestMargin }) : summary;
     }),
 };
+
+function podLookup(nodes: Snapshot['nodes']): (workload: WorkloadKey) => readonly Pod[] {
+  const pods = groupBy(
+    nodes.flatMap((node) => node.pods.map(({ pod }) => pod)),
+    ownerTextLookup(),
+  );
+  return (workload) => pods.get(workloadKeyText(workload)) ?? [];
+}
 
 /** Only a fixed pool with more than two nodes can give one up. */
 function mayOfferNodes({ nodes, poolWeek: week }: Snapshot): boolean {

@@ -1,12 +1,13 @@
 /** Reads what the workloads that may be lowered use in the clusters that the selector leaves out. */
 
 import { hourMs } from '../../base/foundation/time.ts';
+import type { OtherCluster } from '../../plan/review/idle-clusters.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Namesake } from '../../rank/cluster/workloads/workload-figures.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
-import { readNamesakes, selectionOf } from '../workloads/other-clusters.ts';
+import { searchClusters, selectionOf } from '../workloads/other-clusters.ts';
 import { lookBack } from './look-back.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 
@@ -21,12 +22,15 @@ type Readings = ReadonlyMap<string, Reading> | null;
 /** Each service of a fleet reads the week of all others, so it does that seldom. */
 const rereadMs = 24 * hourMs;
 
-/** After a fixed leak, a cut has no look-back. */
+/** A review may also lower a workload that is scaled on memory, which has a look-back but no recommendation. */
 function mayBeLowered({ workloads }: Snapshot): readonly WorkloadSummary[] {
   return workloads.filter(
-    ({ lookBack: earlier, requestBytes = 0, recommendedRequestBytes = Infinity }) =>
-      earlier !== undefined || recommendedRequestBytes < requestBytes,
+    ({ lookBack: earlier, oomKills, hourly }) => earlier !== undefined && hourly !== undefined && !oomKills,
   );
+}
+
+function namesakeOf({ cluster, peaks }: OtherCluster): Namesake {
+  return { cluster, peakBytes: peaks.values().reduce((sum, bytes) => sum + bytes, 0) };
 }
 
 export const namesakes: SnapshotExtra<Readings, Pick<CoreFacts, 'phase'>> = {
@@ -51,12 +55,19 @@ export const namesakes: SnapshotExtra<Readings, Pick<CoreFacts, 'phase'>> = {
       ({ workload }) => !readings.has(workloadKeyText(workload)),
     );
     const { evaluatedAtMs, windowSeconds } = snapshot;
-    const found = await readNamesakes(
-      { selector, measured, workloads, snapshot: { evaluatedAtMs, windowSeconds } },
+    const search = {
+      selector,
+      measured,
+      snapshot: { evaluatedAtMs, windowSeconds },
+      isOfSameRequests: true,
+    } as const;
+    const found = await searchClusters(
+      workloads.map((summary) => ({ summary })),
+      search,
       question,
     );
     for (const key of workloads.map(({ workload }) => workloadKeyText(workload)))
-      readings.set(key, { atMs: timeMs, found: found.get(key) ?? [] });
+      readings.set(key, { atMs: timeMs, found: found.get(key)?.map(namesakeOf) ?? [] });
     return readings;
   },
   apply: (snapshot, readings) =>

@@ -22,7 +22,7 @@ const optionalNumber = z.number().nullish().transform(orUndefined);
 const reference = z.object({ kind: text, name: text });
 
 /** Stored unchanged, with all fields in their order, because the JSON of a spec is also its key. */
-const storedSpec = z.custom<TemplateSpec>(
+export const storedSpec = z.custom<TemplateSpec>(
   (spec) =>
     z
       .object({ namespace: text, creator: reference, containers: z.array(z.object({ name: text })) })

@@ -1,186 +1,216 @@
-/** Reads what ran under the names of the workloads whose request may be lowered. A complete slot is read only once. */
+/**
+ * Reads the earlier weeks of workloads in two steps. A search by name is cheap, and gives an upper bound. Only if that bound
+ * matters are the hours and owners read, so that `workload-history.ts` can judge them like those of the window.
+ */
 
 import { groupBy } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
-import { joiningSameQueries } from '../../base/prometheus/together.ts';
-import { lookBackOf, type NamedPast, type PastSeries } from '../../explain/sizing/earlier-weeks.ts';
+import { ordinaryHours } from '../../explain/sizing/ended-usage.ts';
+import { hoursPerSlot, type SlotPeak } from '../../explain/sizing/named-past.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { podNamesOf, unknownOwnerOf, usualEnd } from '../../rank/cluster/names/pod-names.ts';
-import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { slotAt, slotMs } from '../../rank/inputs/queries/slots.ts';
+import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
+import { slotAt } from '../../rank/inputs/queries/slots.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
-import {
-  askNamedPeaks,
-  type FoundPeaks,
-  type NamesInNamespace,
-} from '../../rank/inputs/workloads/named-peaks.ts';
-import { forgetBefore, type NamedPeaks, noPeaksFrom, recordPeak } from '../../rank/ledger/named-peaks.ts';
+import type { EarlierTemplate } from '../../rank/ledger/earlier-templates.ts';
+import type { WorkloadPasts } from '../../rank/ledger/looked-back.ts';
+import { forgetBefore, noPeaksFrom } from '../../rank/ledger/named-peaks.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
-import { findEarlierNames } from './ended-clusters.ts';
-import { askNamedKills } from './kills.ts';
+import { readEarlierHours } from './earlier-hours.ts';
+import { type EarlierNames, findEarlierNames } from './ended-clusters.ts';
+import { type FoundPast, type JudgeQuestion, judgePasts } from './judge-pasts.ts';
+import { hasNewDays, type Search, searchNames, settledMs } from './name-search.ts';
 
-export interface LookBackQuestion extends Question {
+export interface LookBackQuestion extends Question, Omit<JudgeQuestion, 'timeMs' | 'firstHour'> {
   readonly usage: UsageSource;
   readonly windowMs: number;
   readonly lookBackMs: number;
-  /** The clusters that have nodes now. */
-  readonly clusters: readonly (string | undefined)[];
   /** What earlier questions have read. It is updated. */
-  readonly known: Map<string, NamedPeaks>;
+  readonly known: WorkloadPasts;
 }
 
 /** A result is used for this long, so it also covers the hours that leave the window meanwhile. */
 export const longestUseMs = 2 * hourMs;
-/** Samples may come this late. */
-const settledMs = hourMs;
 
-interface Search extends NamesInNamespace {
-  /** Undefined if the peaks of all clusters in the answer count. */
-  readonly cluster: string | undefined;
-  readonly of: 'pods' | 'containers' | 'kills';
+/** The searches for one workload, in its own cluster or under the other names that its cluster may have had. */
+interface Place {
+  readonly key: string;
+  readonly summary: WorkloadSummary;
+  readonly scope: QueryScope;
+  readonly isOwn: boolean;
+  readonly searches: readonly Search[];
+  /** The last slot that counts. */
   readonly lastSlot: number;
-  readonly peaks: NamedPeaks;
 }
 
-/** Returns the results by `workloadKeyText`. @throws PrometheusError */
+/** @throws PrometheusError */
 export async function readLookBacks(
   candidates: readonly WorkloadSummary[],
   question: LookBackQuestion,
-): Promise<ReadonlyMap<string, LookBack>> {
+): Promise<ReadonlyMap<WorkloadSummary, LookBack>> {
   if (candidates.length === 0) return new Map();
   const { timeMs, windowMs, lookBackMs, known } = question;
-  const slots = { first: slotAt(timeMs - Math.max(lookBackMs, windowMs)), last: slotAt(timeMs) };
-  forgetOld(known, slots.first, timeMs - windowMs);
+  const firstSlot = slotAt(timeMs - Math.max(lookBackMs, windowMs));
+  forgetOld(known, firstSlot, timeMs - windowMs);
+  const { places, names } = await searchPlaces(candidates, firstSlot, question);
+  const placesOf = Map.groupBy(places, ({ summary }) => summary);
+  const firstHour = (firstSlot - 1) * hoursPerSlot + 1;
+  const pastOf = (summary: WorkloadSummary, hasHours: boolean): FoundPast => {
+    const own = placesOf.get(summary) ?? [];
+    return {
+      summary,
+      seenHour: seenHourOf(summary, timeMs),
+      peaks: own.flatMap((place) => peaksOf(place, ['pods', 'containers'])),
+      mayHaveKills: own.some((place) => peaksOf(place, ['kills']).length > 0),
+      templates: hasHours ? own.flatMap((place) => templatesOf(place, known)) : undefined,
+      left: names?.left.filter(({ cluster }) => cluster === summary.workload.cluster) ?? [],
+      ended: names?.ended ?? [],
+    };
+  };
+  const judge = (some: readonly WorkloadSummary[], hasHours: boolean): ReturnType<typeof judgePasts> =>
+    judgePasts(some, (summary) => pastOf(summary, hasHours), { ...question, firstHour });
+  const bounds = await judge(candidates, false);
+  const open = candidates.filter((summary) => bounds.get(summary)?.needsHours);
+  // The week before the first that counts shows how the usage of that one began.
+  await readHours(
+    open.flatMap((summary) => placesOf.get(summary) ?? []),
+    firstHour - ordinaryHours,
+    question,
+  );
+  const judged = new Map([...bounds, ...(await judge(open, true))]);
+  return new Map(judged.entries().map(([summary, { lookBack }]) => [summary, lookBack]));
+}
 
-  function searchesOf(
-    { workload, splitInto }: WorkloadSummary,
-    place: string,
-    lastSlot: number,
-    cluster?: string,
-  ): Search[] {
+/** The hour in which the window first had usage of the workload. */
+function seenHourOf({ hourly, lastHour }: WorkloadSummary, timeMs: number): number {
+  return (lastHour ?? hourAt(timeMs)) - (hourly?.spanHours ?? 0);
+}
+
+async function searchPlaces(
+  candidates: readonly WorkloadSummary[],
+  firstSlot: number,
+  question: LookBackQuestion,
+): Promise<{ readonly places: readonly Place[]; readonly names: EarlierNames | undefined }> {
+  const { timeMs, windowMs, lookBackMs, known } = question;
+  const slots = { first: firstSlot, last: slotAt(timeMs) };
+
+  /** @param readSlot is the last slot to read. Searches that end together share their queries. */
+  function placeOf(given: Omit<Place, 'key' | 'searches'>, name: string, readSlot: number): Place[] {
+    const { workload, splitInto } = given.summary;
     const names = podNamesOf(workload);
     if (names === undefined) return [];
     const { namespace } = workload;
+    const key = joinKey(name, namespace, names.prefix, names.end === usualEnd ? '' : names.end);
     const subjects: Search['of'][] = splitInto ? ['pods', 'containers', 'kills'] : ['pods', 'kills'];
-    return subjects.map((of) => {
-      const key = joinKey(place, namespace, names.prefix, names.end === usualEnd ? '' : names.end, of);
-      const peaks = known.get(key) ?? noPeaksFrom(slots.first);
-      known.set(key, peaks);
-      return { ...names, namespace, cluster, of, lastSlot, peaks };
+    const cluster = given.isOwn ? workload.cluster : undefined;
+    const searches = subjects.map((of) => {
+      const peaks = known.peaks.get(joinKey(key, of)) ?? noPeaksFrom(firstSlot);
+      known.peaks.set(joinKey(key, of), peaks);
+      return { ...names, namespace, cluster, of, lastSlot: readSlot, peaks };
     });
+    return [{ ...given, key, searches }];
   }
 
   const lastOwnSlot =
     lookBackMs > windowMs ? Math.min(slots.last, slotAt(timeMs - windowMs + longestUseMs)) : 0;
-  const seenHoursOf = ({ hourly, lastHour = hourAt(timeMs) }: WorkloadSummary): number =>
-    hourAt(timeMs) - lastHour + (hourly?.spanHours ?? 0);
-  const countedSlots = candidates.map((summary) => {
+  function lastSlotOf(summary: WorkloadSummary): number {
     // The history of one revision lacks the others, so its search includes the window.
     if (unknownOwnerOf(summary.workload) !== undefined) return slots.last;
     // A new workload may have replaced one of another kind, as a Rollout does a Deployment. A job may just not have run yet.
-    const sinceMs = timeMs - seenHoursOf(summary) * hourMs;
+    const sinceMs = timeMs - (hourAt(timeMs) - seenHourOf(summary, timeMs)) * hourMs;
     const isNew = sinceMs > timeMs - windowMs + (comesInRuns(summary) ? dayMs : longestUseMs);
     return isNew ? slotAt(sinceMs) : lastOwnSlot;
-  });
-  // The searches that reach into the window end together, so that they share their queries.
-  const latestSlot = countedSlots.reduce((a, b) => Math.max(a, b));
-  const own = candidates.map((summary, i) => {
-    const { cluster } = summary.workload;
-    const place = joinKey(cluster, String(unknownOwnerOf(summary.workload) !== undefined));
-    return searchesOf(summary, place, countedSlots[i] === lastOwnSlot ? lastOwnSlot : latestSlot, cluster);
-  });
-  async function searchEarlierNames(): Promise<Pick<NamedPast, 'ended' | 'left'>[]> {
-    const names = await findEarlierNames(question, slots, question.clusters);
-    if (names === undefined) return [];
-    const searches = candidates.map((summary) => {
-      const left = names.left.filter(({ cluster }) => cluster === summary.workload.cluster);
-      const wanted = [...names.ended, ...left.map(({ name }) => name).sort(compareText)];
-      return { left, all: wanted.length > 0 ? searchesOf(summary, JSON.stringify(wanted), slots.last) : [] };
-    });
-    await search(
-      searches.flatMap(({ all }) => all),
-      { ...question, scope: names.scope },
-    );
-    return searches.map(({ left, all }) => {
-      const leftAt = new Map(left.map(({ name, untilMs }) => [name, slotAt(untilMs)]));
-      return {
-        ended: seriesOf(all, (name) => (names.ended.includes(name) ? slots.last : undefined)),
-        left: seriesOf(all, (name) => leftAt.get(name)),
-      };
-    });
   }
-  const [earlier] = await Promise.all([searchEarlierNames(), search(own.flat(), question)]);
-  return new Map(
-    candidates.map((summary, i) => {
-      const past = {
-        own: seriesOf(own[i] ?? [], () => countedSlots[i]),
-        ...(earlier[i] ?? { ended: noSeries, left: noSeries }),
-        containers: summary.splitInto,
-        seenHours: seenHoursOf(summary),
-      };
-      return [workloadKeyText(summary.workload), lookBackOf(past, timeMs, Math.max(lookBackMs, windowMs))];
-    }),
-  );
+  const latestSlot = candidates.map(lastSlotOf).reduce((a, b) => Math.max(a, b));
+  const own = candidates.flatMap((summary) => {
+    const { workload } = summary;
+    const lastSlot = lastSlotOf(summary);
+    const name = joinKey(workload.cluster, String(unknownOwnerOf(workload) !== undefined));
+    const place = { summary, scope: question.scope, isOwn: true, lastSlot };
+    return placeOf(place, name, lastSlot === lastOwnSlot ? lastOwnSlot : latestSlot);
+  });
+  const searchesOf = (places: readonly Place[]): Search[] => places.flatMap(({ searches }) => searches);
+  async function searchOtherNames(): Promise<{ places: readonly Place[]; names: EarlierNames | undefined }> {
+    const names = await findEarlierNames(question, slots, question.clusters);
+    if (names === undefined) return { places: [], names };
+    const { scope, ended } = names;
+    const places = candidates.flatMap((summary) => {
+      const left = names.left.filter(({ cluster }) => cluster === summary.workload.cluster);
+      const wanted = [...ended, ...left.map(({ name }) => name).sort(compareText)];
+      const place = { summary, scope, isOwn: false, lastSlot: slots.last };
+      return wanted.length > 0 ? placeOf(place, JSON.stringify(wanted), slots.last) : [];
+    });
+    await searchNames(searchesOf(places), { ...question, scope });
+    return { places, names };
+  }
+  const [isOutdated, other] = await Promise.all([
+    hasNewDays(searchesOf(own), question),
+    searchOtherNames(),
+    searchNames(searchesOf(own), question),
+  ]);
+  if (!isOutdated) return { ...other, places: [...own, ...other.places] };
+  known.peaks.clear();
+  known.hours.clear();
+  return searchPlaces(candidates, firstSlot, question);
 }
 
-const noSeries: PastSeries = { usage: [], kills: [] };
+function peaksOf(
+  { searches, lastSlot, isOwn, summary }: Place,
+  subjects: readonly Search['of'][],
+): SlotPeak[] {
+  const found: SlotPeak[] = [];
+  for (const { peaks } of searches.filter(({ of }) => subjects.includes(of)))
+    for (const { cluster: name, container, bytes: all } of peaks.rows) {
+      const cluster = isOwn ? summary.workload.cluster : name;
+      for (const [i, bytes] of all.entries())
+        if (bytes > 0 && peaks.first + i <= lastSlot)
+          found.push({ cluster, container, slot: peaks.first + i, bytes });
+    }
+  return found;
+}
 
-/** @param lastSlotOf the last slot that counts under a cluster's name, or undefined if none does. */
-function seriesOf(searches: readonly Search[], lastSlotOf: (name: string) => number | undefined): PastSeries {
-  const counted = ({ peaks }: Search): NamedPeaks => ({
-    ...peaks,
-    rows: peaks.rows.map((row) => ({
-      ...row,
-      bytes: row.bytes.slice(0, Math.max(0, (lastSlotOf(row.cluster) ?? 0) + 1 - peaks.first)),
-    })),
-  });
-  return {
-    usage: searches.filter(({ of }) => of !== 'kills').map(counted),
-    kills: searches.filter(({ of }) => of === 'kills').map(counted),
-  };
+function templatesOf({ key, isOwn, summary }: Place, known: WorkloadPasts): readonly EarlierTemplate[] {
+  const templates = known.hours.get(key)?.templates ?? [];
+  return isOwn ? templates.filter(({ spec }) => spec.cluster === summary.workload.cluster) : templates;
 }
 
 /** Peaks that no search has continued for a day belong to a workload that is gone, or is no longer a candidate. */
-function forgetOld(known: Map<string, NamedPeaks>, firstSlot: number, windowStartMs: number): void {
+function forgetOld({ peaks: known }: WorkloadPasts, firstSlot: number, windowStartMs: number): void {
   for (const [key, peaks] of known) {
     if (peaks.first > firstSlot || peaks.readUntil < slotAt(windowStartMs - 24 * hourMs)) known.delete(key);
     else forgetBefore(peaks, firstSlot);
   }
 }
 
-async function search(all: readonly Search[], question: LookBackQuestion): Promise<void> {
-  const settledSlot = Math.floor((question.timeMs - settledMs) / slotMs);
-  // Workloads with the same names share their peaks, which the longest search reads.
-  const byLength = all.toSorted((a, b) => a.lastSlot - b.lastSlot);
-  const due = [...new Map(byLength.map((one) => [one.peaks, one])).values()].filter(
-    ({ peaks, lastSlot }) => peaks.readUntil < lastSlot,
-  );
-  const alike = groupBy(due, ({ peaks, lastSlot, of }) => [peaks.readUntil, lastSlot, of].join());
-  // The answers about one workload are small, so its usage and its kills share their requests.
-  const isOfOne = new Set(due.map(({ namespace, prefix }) => joinKey(namespace, prefix))).size === 1;
-  const client = isOfOne ? joiningSameQueries(question.client) : question.client;
-  function record({ cluster, peaks }: Search, found: FoundPeaks): void {
-    if (found.cluster !== (cluster ?? found.cluster)) return;
-    for (const [i, slot] of found.slots.entries()) recordPeak(peaks, found, slot, found.bytes[i] ?? 0);
+/** Reads up to the end of a day, so that the hours of a workload are read at most once a day. Those of others are dropped. */
+async function readHours(
+  places: readonly Place[],
+  firstHour: number,
+  question: LookBackQuestion,
+): Promise<void> {
+  const { known, timeMs } = question;
+  const wanted = new Set(places.map(({ key }) => key));
+  for (const key of known.hours.keys()) if (!wanted.has(key)) known.hours.delete(key);
+  const settledHour = hourAt(timeMs - settledMs) - 1;
+  const due = places.flatMap((place) => {
+    const { key, summary, searches } = place;
+    const [names] = searches as [Search];
+    const lastSlot = peaksOf(place, ['pods', 'kills']).reduce((last, { slot }) => Math.max(last, slot), 0);
+    const lastHour = Math.min(settledHour, lastSlot * hoursPerSlot);
+    if (lastHour <= (known.hours.get(key)?.lastHour ?? 0)) return [];
+    const mayHaveKills = peaksOf(place, ['kills']).length > 0;
+    return { ...names, place, lastHour, pods: Math.max(1, summary.replicas), mayHaveKills };
+  });
+  const byScope = groupBy(due, ({ place }) => String(place.isOwn));
+  for (const some of byScope.values()) {
+    const lastDay = Math.ceil(some.reduce((last, { lastHour }) => Math.max(last, lastHour), 0) / 24);
+    const hours = { first: firstHour, last: Math.min(settledHour, 24 * lastDay) };
+    const scope = some[0]?.place.scope ?? question.scope;
+    for (const [{ place }, templates] of await readEarlierHours(some, { ...question, scope, hours }))
+      known.hours.set(place.key, { lastHour: hours.last, templates });
   }
-  await Promise.all(
-    [...alike.values()].map(async (searches) => {
-      const [
-        {
-          peaks: { readUntil },
-          lastSlot,
-          of,
-        },
-      ] = searches as [Search];
-      const asked = { ...question, client, id: 'look_back', slots: { first: readUntil + 1, last: lastSlot } };
-      if (of === 'kills') await askNamedKills(searches, asked, record);
-      else await askNamedPeaks(searches, of === 'pods' ? asked : { ...asked, usage: of }, record);
-      for (const { peaks } of searches)
-        peaks.readUntil = Math.max(readUntil, Math.min(lastSlot, settledSlot));
-    }),
-  );
 }

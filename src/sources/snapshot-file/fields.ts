@@ -143,7 +143,7 @@ export const sameFields = {
   ],
   otherDays: ['peakHour', 'peakBytes', 'typicalPeakBytes', 'requestBytes'],
   fewPods: ['highPods', 'pods', 'peakBytes', 'otherPeakBytes'],
-  lookBack: ['days', 'peakBytes', 'atMs', 'isOfKill'],
+  lookBack: ['days', 'peakBytes', 'atMs', 'isOfKill', 'peakHours', 'killedPeakBytes', 'runs'],
   rarePeak: ['peakHours', 'coveringRequestBytes', 'hitLimit', 'isUnlimited', 'fitsLimit'],
   leak: ['growthBytesPerHour', 'resets'],
   priority: ['priority', 'priorityClass', 'pods'],

@@ -44,6 +44,7 @@ type Abstention =
   | 'history_unread'
   | MissingEvidence
   | 'no_data'
+  | 'no_recent_run'
   | 'short_history'
   | 'memory_autoscaler'
   | 'unknown_autoscaler'
@@ -372,6 +373,9 @@ export interface StoredWorkload {
         readonly peakBytes?: Amount;
         readonly atMs?: Amount;
         readonly isOfKill?: true | undefined;
+        readonly peakHours?: Amount;
+        readonly killedPeakBytes?: Amount;
+        readonly runs?: StoredRuns | undefined;
       }
     | undefined;
   readonly oomKills?: number | undefined;
@@ -407,6 +411,13 @@ interface StoredFewPods {
   readonly pods: number;
   readonly peakBytes: number;
   readonly otherPeakBytes: number;
+}
+
+interface StoredRuns {
+  readonly days: number;
+  readonly lastHour: number;
+  readonly lastPeakBytes: number;
+  readonly missingEvidence?: MissingEvidence | undefined;
 }
 
 interface StoredRarePeak {

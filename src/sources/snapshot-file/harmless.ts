@@ -129,6 +129,8 @@ const fields = [
     'largestBytes',
     'largestOfPoolBytes',
     'largestPassingBytes',
+    'lastHour',
+    'lastPeakBytes',
     'leak',
     'localVolumes',
     'logs',

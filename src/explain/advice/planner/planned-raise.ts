@@ -23,6 +23,7 @@ interface PlannedRaise {
 const withoutHistory: readonly WorkloadSummary['abstention'][] = [
   'history_unread',
   'no_data',
+  'no_recent_run',
   'short_history',
 ];
 

@@ -123,31 +123,42 @@ export type MissingEvidence =
   | 'too_early'
   | 'look_back_unread';
 
-/** The containers of pods that have several, or had one that is gone. */
-export interface SplitPod {
-  /** Today's containers, without plain init containers. */
-  readonly names: readonly string[];
-  /** The containers that the window shows to be gone, and not renamed. */
-  readonly removed?: readonly string[] | undefined;
-  /** The peaks of the containers that were added in the window. */
-  readonly addedBytes?: ReadonlyMap<string, number> | undefined;
+export interface EarlierPeak {
+  readonly peakBytes: number;
+  /** Set if the peak is not a sample, but the limit at an OOM kill. */
+  readonly isOfKill?: true | undefined;
 }
 
-/** What ran under a workload's name outside its history. See explain/sizing/earlier-weeks.ts. */
+/** What counts of a workload's past in addition to the window's figures. See explain/sizing/earlier-weeks.ts. */
 export interface LookBack {
   /** How many days a lower request covers, including the window. */
   readonly days: number;
-  /** The highest usage of one pod with today's containers, and about when that was. */
+  /** The usage of one pod with today's containers that needs the highest request, and about when that was. */
   readonly peakBytes?: number | undefined;
   readonly atMs?: number | undefined;
   /** Set if the peak is not a sample, but the limit at an OOM kill. */
   readonly isOfKill?: true | undefined;
+  /** The hours in a row that came near the peak. Undefined if only the names of pods were read. */
+  readonly peakHours?: number | undefined;
   /** Set if that was under another name of a cluster; '' = without a name. */
   readonly cluster?: string | undefined;
   /** The names of ended clusters whose usage counts, because the workload may have moved from there. */
   readonly formerClusters?: readonly string[] | undefined;
-  /** The highest usage of each container, if there are several. */
-  readonly containerBytes?: ReadonlyMap<string, number> | undefined;
+  /** The peak of each container, if there are several. */
+  readonly containers?: ReadonlyMap<string, EarlierPeak> | undefined;
+  /** What the containers that are now killed at their limit have needed before. */
+  readonly killedPeakBytes?: number | undefined;
+  /** Set for a job whose earlier runs were read. */
+  readonly runs?: Runs | undefined;
+}
+
+/** The runs of a job in the window and the earlier weeks together. */
+export interface Runs {
+  readonly days: number;
+  /** The last hour of the last run, and that run's peak. */
+  readonly lastHour: number;
+  readonly lastPeakBytes: number;
+  readonly missingEvidence?: MissingEvidence | undefined;
 }
 
 /**
@@ -219,7 +230,7 @@ export interface SizingFacts extends GateFacts {
   readonly isLeaking?: boolean | undefined;
   readonly hasMemoryAutoscaler?: MemoryScaling | undefined;
   readonly isHistoryRead?: boolean | undefined;
-  /** It is read only if the request may be lowered. */
+  /** It is read only if it may change the recommendation. */
   readonly lookBack?: LookBack | undefined;
 }
 
@@ -229,6 +240,7 @@ export type Abstention =
   | 'doubtful_inputs'
   | 'history_unread'
   | 'no_data'
+  | 'no_recent_run'
   | 'short_history'
   | 'memory_autoscaler'
   | 'unknown_autoscaler'

@@ -44,6 +44,7 @@ export interface Search {
 }
 
 const isOom = labelMatcher('reason', '=', oomKilledReason);
+const isNotOom = labelMatcher('reason', '!=', oomKilledReason);
 const reasonOf = (scope: QueryScope, family: Family, state: string, ...matchers: readonly string[]): string =>
   series(scope, `${family}_status_${state}_reason`, isOom, ...matchers);
 
@@ -150,7 +151,10 @@ function restartedQuery(scope: QueryScope, family: Family, pods: readonly string
     reasonOf(scope, family, 'terminated', ...pods),
   ];
   const isSet = (reason: string): string => `${maxBy(by, reason)} == 1`;
-  const isReplaced = `(${isSet(`${last} offset ${step}`)} unless ${isSet(last)}) and ${on} ${restarts}`;
+  const other = series(scope, `${family}_status_last_terminated_reason`, isNotOom, ...pods);
+  // Without a staleness marker, the earlier reason stays current for minutes next to the new one.
+  const stillLast = `(${isSet(last)} unless (${isSet(other)} unless ${isSet(`${other} offset ${step}`)}))`;
+  const isReplaced = `(${isSet(`${last} offset ${step}`)} unless ${stillLast}) and ${on} ${restarts}`;
   return `(${increase}) and ${on} (${isSet(inStep(last, step))} unless (${isReplaced}) or ${isSet(inStep(current, step))})`;
 }
 

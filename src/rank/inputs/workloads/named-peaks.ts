@@ -165,7 +165,7 @@ function matchersOf(
   });
 }
 
-function namesLookup<Names extends NamesInNamespace>(
+export function namesLookup<Names extends NamesInNamespace>(
   wanted: readonly Names[],
 ): (namespace: string | undefined, pod: string | undefined) => readonly Names[] {
   const byPrefix = groupBy(wanted, ({ namespace, prefix }) => `${namespace}/${prefix}`);

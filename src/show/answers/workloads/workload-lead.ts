@@ -46,8 +46,10 @@ export function usageText({
   excessTimeRatio,
   timeOverRequestRatio,
   hadOtherRequests,
+  lastRun,
 }: LeadFigures): string {
-  if (typeof peakBytes !== 'number') return 'Its peak is unknown.';
+  if (typeof peakBytes !== 'number')
+    return lastRun ? `Its last run peaked at ${lastRun}.` : 'Its peak is unknown.';
   const peak = formatAmount(peakBytes);
   if (!requestBytes) return `It peaked at ${peak}.`;
   const over =

@@ -7,7 +7,7 @@ import { workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
-import { decidingPeakOf } from '../../../explain/sizing/look-back-text.ts';
+import { decidingPeakOf, lastRunText } from '../../../explain/sizing/look-back-text.ts';
 import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { abstentions, confidences } from '../../../explain/sizing/recommendation.ts';
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
@@ -105,6 +105,10 @@ const workloadRow = z.object({
     .describe(
       'The peak before the window that decides the recommended request, such as "3400Mi on 2026-12-18".',
     ),
+  lastRun: z
+    .string()
+    .optional()
+    .describe('The peak and date of the last run, for a job that had none in the window.'),
   ...rankCaveats.shape,
   ...busierRow.shape,
 });
@@ -322,6 +326,7 @@ export function workloadFigures(
   const entry = snapshot.plan?.get(workloadKeyText(workload));
   const standing = standingIn(snapshot, workload);
   const earlierPeak = decidingPeakOf(summary, snapshot.requestMargin);
+  const lastRun = lastRunText(summary);
   return {
     ...clusterField(workload.cluster),
     namespace: workload.namespace,
@@ -338,6 +343,7 @@ export function workloadFigures(
     observedHours: isHistoryKnown(snapshot) ? (hourly?.observedHours ?? 0) : undefined,
     ...(hourly?.runDays !== undefined && { runDays: hourly.runDays }),
     ...(earlierPeak !== undefined && { earlierPeak }),
+    ...(lastRun !== undefined && { lastRun }),
     oomKills: summary.oomKills,
     noRecommendation:
       abstention === 'history_unread' && !isHistoryKnown(snapshot)

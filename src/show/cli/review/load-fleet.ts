@@ -1,7 +1,6 @@
 /** Before a review prints or writes a change, it looks at the same workloads in the store's other clusters. */
 
 import { openSelector, selectedCluster } from '../../../base/config/cluster-selector.ts';
-import { compareText } from '../../../base/foundation/text.ts';
 import type { ScopedReview } from '../../../plan/review/choice.ts';
 import type { Fleet } from '../../../plan/review/fleet-plan.ts';
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
@@ -13,8 +12,7 @@ import { sourceOfClusters } from '../../../sources/review/other-source.ts';
 import type { ReviewReading } from '../../../sources/review/review.ts';
 import type { PrometheusSource, Source } from '../../../sources/source.ts';
 import { UnusableInputsError } from '../../../sources/unusable-inputs.ts';
-import { findIdleClusters } from '../../../sources/workloads/idle-clusters.ts';
-import { findOtherClusters } from '../../../sources/workloads/other-clusters.ts';
+import { readSharers } from '../../../sources/workloads/shared-cuts.ts';
 import type { CommandContext } from '../command-context.ts';
 import { loadReview } from '../load-review.ts';
 import { withBackend } from '../prometheus-source.ts';
@@ -39,24 +37,17 @@ export async function loadFleet(
   const cluster = selectedCluster(settings)?.name ?? source.newest?.times[0]?.labels[selector.label];
   const measured = clustersIn(snapshot.nodes).flatMap((name) => name ?? cluster ?? []);
   const changes = planPatchSet(chosen).accepted;
-  const workloads = changes.map(({ review }) => review);
-  if (measured.length === 0 || workloads.length === 0) return { chosen, cluster };
+  if (measured.length === 0 || changes.length === 0) return { chosen, cluster };
   return await withBackend(source, context, async (backend): Promise<Fleet> => {
-    const search = { selector, measured, snapshot };
-    const othersOf = await findOtherClusters({ ...search, workloads }, backend);
-    const others = [...new Set(workloads.flatMap(({ workload }) => othersOf(workload)))].sort(compareText);
-    const reading =
-      others.length > 0 && selector.isNarrowed
-        ? await readClusters(sourceOfClusters(source, backend, selector, others), context)
-        : undefined;
-    const read = clustersIn(reading?.snapshot.nodes ?? []);
-    return {
-      chosen,
-      cluster,
-      compared: reading && reviewOthers(reading),
-      unreadOf: (workload) => othersOf(workload).filter((name) => !read.includes(name)),
-      idleOf: await findIdleClusters({ ...search, changes, compared: reading?.snapshot }, backend),
-    };
+    const { reading, ...sharers } = await readSharers(
+      { selector, measured, snapshot, changes },
+      backend,
+      async (others) =>
+        selector.isNarrowed
+          ? await readClusters(sourceOfClusters(source, backend, selector, others), context)
+          : undefined,
+    );
+    return { chosen, cluster, compared: reading && reviewOthers(reading), ...sharers };
   });
 }
 

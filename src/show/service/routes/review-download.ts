@@ -20,8 +20,8 @@ import {
 } from '../../../rank/ranking/window-coverage.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
-import { findIdleClusters } from '../../../sources/workloads/idle-clusters.ts';
-import { findOtherClusters, selectionOf } from '../../../sources/workloads/other-clusters.ts';
+import { selectionOf } from '../../../sources/workloads/other-clusters.ts';
+import { readSharers } from '../../../sources/workloads/shared-cuts.ts';
 import { reviewPatches } from '../../report/patch.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
@@ -134,14 +134,7 @@ async function patchesOf(chosen: ScopedReview, snapshot: Snapshot, backend: Back
   const { selector, cluster, measured } = selectionOf(backend, snapshot, true);
   if (selector === undefined || measured.length === 0) return reviewPatches(chosen, { cluster });
   const changes = planPatchSet(chosen).accepted;
-  const search = { selector, measured, snapshot };
-  const unreadOf = await findOtherClusters(
-    { ...search, workloads: changes.map(({ review }) => review) },
-    backend,
-  );
-  // A cluster that can't be reviewed holds the cut back anyway.
-  const open = changes.filter(({ review }) => unreadOf(review.workload).length === 0);
-  const idleOf = await findIdleClusters({ ...search, changes: open }, backend);
+  const { unreadOf, idleOf } = await readSharers({ selector, measured, snapshot, changes }, backend);
   return reviewPatches(chosen, { cluster, unreadOf, idleOf });
 }
 

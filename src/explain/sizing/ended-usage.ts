@@ -1,0 +1,230 @@
+/**
+ * The one rule for usage that no longer counts: releases caused it, and a release ended it. Anything else counts, because load may
+ * have caused it. Each list of peaks has the oldest hour first.
+ */
+
+import { sortBy } from '../../base/foundation/sort.ts';
+import { highest } from '../../rank/ledger/hour-rows.ts';
+import { findHourlyGrowth } from './leaks.ts';
+
+/** The pods of one revision, from their start until all of them were replaced. */
+export interface Generation {
+  readonly revision: string;
+  readonly images: string;
+  /** True if the series don't show every release, so that new pods of the same revision may be one. */
+  readonly hidesReleases: boolean;
+  readonly isRolledBack: boolean;
+  /** The hours in which it has a peak, and those peaks. */
+  readonly hours: readonly number[];
+  readonly peaks: readonly number[];
+}
+
+/**
+ * - `level`: the usage came with a release, or was the ordinary level for a week.
+ * - `growth`: it grew from the start of the pods.
+ * - `unplaced`: it was there when the data begins, so load may have caused it. It raises nothing, but a cut must cover it.
+ */
+export type EndedUsage = 'level' | 'growth' | 'unplaced';
+
+/** Usage has ended if its peak is more than this many times what newer pods use. */
+export const endedRatio = 2;
+/** An hour is high if its peak is more than this many times what newer pods use. */
+const highRatio = 1.25;
+/** Newer pods must show nothing of a leak for this long. A shorter calm may only be the night. */
+const hoursAfterLeak = 24;
+/** For other usage, the calm must cover a weekend. */
+const hoursAfterLevel = 72;
+/** A level that lasted this long is no month end. */
+export const ordinaryHours = 168;
+/** A level that comes and goes with more releases than this follows a schedule. */
+const maxEpisodes = 2;
+
+/** Returns the generations whose usage a release has ended. */
+export function findEndedUsage(all: readonly Generation[]): ReadonlyMap<Generation, EndedUsage> {
+  const ended = new Map<Generation, EndedUsage>();
+  const episodes = new Set<Generation>();
+  for (const one of sortBy(all, lastHourOf, { isDescending: true })) {
+    const newer = all.filter((other) => lastHourOf(other) > lastHourOf(one) && !ended.has(other));
+    const calm = hourlyPeaksAfter(lastHourOf(one), newer);
+    const scene = { all, ended, highBytes: highRatio * highest(calm) };
+    const origin = hasEnded(one, { calm, newer }, scene) ? originOf(one, scene) : undefined;
+    if (origin === undefined) continue;
+    ended.set(one, origin.usage);
+    if (origin.release && !one.isRolledBack) episodes.add(origin.release);
+  }
+  if (episodes.size <= maxEpisodes) return ended;
+  return new Map([...ended].filter(([one, usage]) => usage === 'growth' || one.isRolledBack));
+}
+
+interface Scene {
+  readonly all: readonly Generation[];
+  /** The verdicts on newer generations. */
+  readonly ended: ReadonlyMap<Generation, EndedUsage>;
+  readonly highBytes: number;
+}
+
+const firstHourOf = ({ hours }: Generation): number => hours[0] ?? 0;
+const lastHourOf = ({ hours }: Generation): number => hours.at(-1) ?? 0;
+
+/** The first hour may have only the first seconds of a pod, so the second is its start. */
+const startBytesOf = ({ peaks }: Generation): number => highest(peaks.slice(0, 2));
+
+function hourlyPeaksAfter(hour: number, generations: readonly Generation[]): number[] {
+  const byHour = new Map<number, number>();
+  for (const { hours, peaks } of generations)
+    for (const [i, own] of hours.entries())
+      if (own > hour) byHour.set(own, Math.max(peaks[i] ?? 0, byHour.get(own) ?? 0));
+  return [...byHour.values()];
+}
+
+/** After a longer pause, no release replaced the pods: they were scaled to zero, or their work was done. */
+const handoverHours = 2;
+
+const follows = (next: Generation, one: Generation): boolean =>
+  lastHourOf(next) > lastHourOf(one) && firstHourOf(next) <= lastHourOf(one) + handoverHours;
+
+interface Afterward {
+  /** The newer generations that count, and their highest peak in each hour since. */
+  readonly newer: readonly Generation[];
+  readonly calm: readonly number[];
+}
+
+/** Whether a release replaced the pods, and newer ones have shown nothing of their usage for long enough. */
+function hasEnded(one: Generation, { calm, newer }: Afterward, { all, ended, highBytes }: Scene): boolean {
+  if (one.isRolledBack) return true;
+  if (calm.length < hoursAfterLeak || highest(one.peaks) <= endedRatio * highest(calm)) return false;
+  const isRelease = (next: Generation): boolean =>
+    next.revision !== one.revision || ended.has(next) || (one.hidesReleases && isLeak(one));
+  if (!all.some((next) => follows(next, one) && isRelease(next))) return false;
+  if (!hasGrown(one, highBytes)) return calm.length >= hoursAfterLevel;
+  const neverLeveledOff = isLeak(one) || hoursToPeak(one.peaks) >= lateShare * one.peaks.length;
+  return (neverLeveledOff || calm.length >= hoursAfterLevel) && !growsStill(one, newer);
+}
+
+const isLeak = ({ peaks }: Generation): boolean => findHourlyGrowth(peaks) !== undefined;
+
+/** Usage within this share of the peak has reached it. */
+const peakShare = 0.9;
+/** Pods that reached their peak only after this share of their life were still growing. */
+const lateShare = 0.6;
+
+function hoursToPeak(peaks: readonly number[]): number {
+  const bytes = peakShare * highest(peaks);
+  return peaks.findIndex((one) => one >= bytes);
+}
+
+/** A rise that takes this long is no daily wave. */
+const longRiseHours = 48;
+/** A rise by less than this share of the peak may be noise. */
+const noiseShare = 0.2;
+
+/** Whether the pods started low, or grew for days from a start that was not seen. */
+function hasGrown(one: Generation, highBytes: number): boolean {
+  const { peaks } = one;
+  const startBytes = startBytesOf(one);
+  if (startBytes <= highBytes) return true;
+  return hoursToPeak(peaks) >= longRiseHours && startBytes < (peakShare - noiseShare) * highest(peaks);
+}
+
+/** Newer pods have lost a growth if they gain less than this share of it. */
+const leftShare = 0.25;
+
+/** Compares pods at the same age, because frequent releases cut a growth short. The longest lives say most about it. */
+function growsStill(one: Generation, newer: readonly Generation[]): boolean {
+  const longest = Math.max(...newer.map(({ peaks }) => peaks.length));
+  const riseOf = (generation: Generation, hours: number): number =>
+    highest(generation.peaks.slice(0, hours)) - startBytesOf(generation);
+  let [before, now] = [0, 0];
+  for (const next of newer.filter(({ peaks }) => 2 * peaks.length >= longest)) {
+    before += riseOf(one, next.peaks.length);
+    now += riseOf(next, next.peaks.length);
+  }
+  return now >= leftShare * before;
+}
+
+interface Origin {
+  readonly usage: EndedUsage;
+  /** The generation with which a level came. */
+  readonly release?: Generation;
+}
+
+/** A shorter rest of a generation has no shape. */
+const minShapeHours = 48;
+
+/** Follows the usage back to its beginning. Returns undefined if load may have caused it. */
+function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)): Origin | undefined {
+  const { all, highBytes } = scene;
+  const firstHour = firstHourOf(one);
+  const older = all.filter((other) => firstHourOf(other) < firstHour);
+  if (!isFromStart(one)) return undefined;
+  if (!one.isRolledBack && !lastsToEnd(one, highBytes))
+    return older.length === 0 && one.peaks.length < minShapeHours && startBytesOf(one) > highBytes
+      ? { usage: 'unplaced' }
+      : undefined;
+  if (startBytesOf(one) <= highBytes) return { usage: one.isRolledBack ? 'level' : 'growth' };
+  if (older.length === 0) {
+    if (isLeak(one)) return { usage: 'growth' };
+    return { usage: one.isRolledBack || untilHour - firstHour >= ordinaryHours ? 'level' : 'unplaced' };
+  }
+  const before = older.findLast((other) => lastHourOf(other) >= firstHour - handoverHours);
+  if (before === undefined) return one.isRolledBack ? { usage: 'level' } : undefined;
+  const handoverBytes = before.peaks[before.hours.findLastIndex((hour) => hour <= firstHour)] ?? 0;
+  const wasThere = handoverBytes > Math.max(highBytes, startBytesOf(one) / endedRatio);
+  if (wasThere) return originOf(before, scene, untilHour);
+  // A restart with the same images is no release, and may be timed to come just before the load.
+  return one.isRolledBack || one.images !== before.images ? { usage: 'level', release: one } : undefined;
+}
+
+/** The last hour of the usage, which newer generations may have had too. */
+function endOf(one: Generation, scene: Scene): number {
+  const next = [...scene.ended.keys()].find((other) => follows(other, one));
+  return next ? endOf(next, scene) : lastHourOf(one);
+}
+
+/** What a rolled-back release did in this many hours came with it, because its owners blamed it. */
+const trialHours = 6;
+
+/** Whether the usage was there at the start of the pods, or grew from it, without a calm before it and without a burst. */
+function isFromStart(one: Generation): boolean {
+  const highs = runningHighs(one.peaks);
+  const peaks = one.isRolledBack ? highs.slice(Math.min(trialHours, highs.length) - 1) : one.peaks;
+  const noiseBytes = noiseShare * highest(peaks);
+  return !hasBurst(peaks, noiseBytes) && (isLeak(one) || !hasLateRise(peaks, noiseBytes));
+}
+
+function runningHighs(peaks: readonly number[]): number[] {
+  let most = 0;
+  return peaks.map((bytes) => {
+    most = Math.max(most, bytes);
+    return most;
+  });
+}
+
+/** Whether the usage stays behind a straight line from its start to its peak. */
+function hasLateRise(peaks: readonly number[], noiseBytes: number): boolean {
+  const highs = runningHighs(peaks).slice(1, hoursToPeak(peaks) + 1);
+  const [from = 0, to = 0] = [highs[0], highs.at(-1)];
+  return highs.some((bytes, i) => bytes + noiseBytes < from + ((to - from) * i) / (highs.length - 1));
+}
+
+/** A burst is this many times the usual change from hour to hour, and the change just before it. */
+const burstRatio = 2.5;
+
+function hasBurst(peaks: readonly number[], noiseBytes: number): boolean {
+  const changes = peaks.slice(1).map((bytes, i) => bytes - (peaks[i] ?? 0));
+  const usualBytes = Float64Array.from(changes, Math.abs).sort()[(changes.length - 1) >> 1] ?? 0;
+  return changes.some(
+    (bytes, i) =>
+      i > 0 && bytes > Math.max(noiseBytes, burstRatio * Math.max(usualBytes, changes[i - 1] ?? 0)),
+  );
+}
+
+/** Pods that kept their usage were high in this share of the hours after they reached it. */
+const keptShare = 0.9;
+
+/** Usage that ended by itself was not ended by a release. A leak ends only for as long as its restart takes. */
+function lastsToEnd(one: Generation, highBytes: number): boolean {
+  const since = one.peaks.slice(hoursToPeak(one.peaks));
+  const isKept = since.filter((bytes) => bytes > highBytes).length >= keptShare * since.length;
+  return (isKept && highest(since.slice(-2)) > highBytes) || isLeak(one);
+}

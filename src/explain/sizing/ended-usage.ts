@@ -5,7 +5,7 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
-import { findHourlyGrowth } from './leaks.ts';
+import { keptGrowing } from './leaks.ts';
 
 /** The pods of one revision, from their start until all of them were replaced. */
 export interface Generation {
@@ -92,16 +92,20 @@ interface Afterward {
 /** Whether a release replaced the pods, and newer ones have shown nothing of their usage for long enough. */
 function hasEnded(one: Generation, { calm, newer }: Afterward, { all, ended, highBytes }: Scene): boolean {
   if (one.isRolledBack) return true;
-  if (calm.length < hoursAfterLeak || highest(one.peaks) <= endedRatio * highest(calm)) return false;
+  // A leak's pods may have been replaced early, by others that had it too.
+  const isContinued = all.some((next) => follows(next, one) && ended.get(next) === 'growth');
+  const leastBytes = isContinued ? highBytes : endedRatio * highest(calm);
+  if (calm.length < hoursAfterLeak || highest(one.peaks) <= leastBytes) return false;
   const isRelease = (next: Generation): boolean =>
     next.revision !== one.revision || ended.has(next) || (one.hidesReleases && isLeak(one));
   if (!all.some((next) => follows(next, one) && isRelease(next))) return false;
+  if (isContinued) return true;
   if (!hasGrown(one, highBytes)) return calm.length >= hoursAfterLevel;
   const neverLeveledOff = isLeak(one) || hoursToPeak(one.peaks) >= lateShare * one.peaks.length;
   return (neverLeveledOff || calm.length >= hoursAfterLevel) && !growsStill(one, newer);
 }
 
-const isLeak = ({ peaks }: Generation): boolean => findHourlyGrowth(peaks) !== undefined;
+const isLeak = ({ peaks }: Generation): boolean => keptGrowing(peaks);
 
 /** Usage within this share of the peak has reached it. */
 const peakShare = 0.9;
@@ -122,24 +126,18 @@ const noiseShare = 0.2;
 function hasGrown(one: Generation, highBytes: number): boolean {
   const { peaks } = one;
   const startBytes = startBytesOf(one);
-  if (startBytes <= highBytes) return true;
+  if (startBytes <= highBytes || isLeak(one)) return true;
   return hoursToPeak(peaks) >= longRiseHours && startBytes < (peakShare - noiseShare) * highest(peaks);
 }
 
 /** Newer pods have lost a growth if they gain less than this share of it. */
 const leftShare = 0.25;
 
-/** Compares pods at the same age, because frequent releases cut a growth short. The longest lives say most about it. */
+/** Compares pods at the same age, because frequent releases cut a growth short. The longest life says most about it. */
 function growsStill(one: Generation, newer: readonly Generation[]): boolean {
-  const longest = Math.max(...newer.map(({ peaks }) => peaks.length));
-  const riseOf = (generation: Generation, hours: number): number =>
-    highest(generation.peaks.slice(0, hours)) - startBytesOf(generation);
-  let [before, now] = [0, 0];
-  for (const next of newer.filter(({ peaks }) => 2 * peaks.length >= longest)) {
-    before += riseOf(one, next.peaks.length);
-    now += riseOf(next, next.peaks.length);
-  }
-  return now >= leftShare * before;
+  const { peaks } = newer.reduce((a, b) => (b.peaks.length > a.peaks.length ? b : a));
+  const spreadOf = (all: readonly number[]): number => highest(all) - Math.min(...all.slice(1));
+  return !(spreadOf(peaks) < leftShare * spreadOf(one.peaks.slice(0, peaks.length)));
 }
 
 interface Origin {
@@ -157,15 +155,14 @@ function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)):
   const firstHour = firstHourOf(one);
   const older = all.filter((other) => firstHourOf(other) < firstHour);
   if (!isFromStart(one)) return undefined;
-  if (!one.isRolledBack && !lastsToEnd(one, highBytes))
-    return older.length === 0 && one.peaks.length < minShapeHours && startBytesOf(one) > highBytes
-      ? { usage: 'unplaced' }
-      : undefined;
-  if (startBytesOf(one) <= highBytes) return { usage: one.isRolledBack ? 'level' : 'growth' };
+  const isLasting = one.isRolledBack || lastsToEnd(one, highBytes);
+  if (startBytesOf(one) <= highBytes) return isLasting ? { usage: one.isRolledBack ? 'level' : 'growth' } : undefined;
   if (older.length === 0) {
-    if (isLeak(one)) return { usage: 'growth' };
+    if (isLeak(one) || isRestOfLeak(one, scene)) return { usage: 'growth' };
+    if (!isLasting) return one.peaks.length < minShapeHours ? { usage: 'unplaced' } : undefined;
     return { usage: one.isRolledBack || untilHour - firstHour >= ordinaryHours ? 'level' : 'unplaced' };
   }
+  if (!isLasting) return undefined;
   const before = older.findLast((other) => lastHourOf(other) >= firstHour - handoverHours);
   if (before === undefined) return one.isRolledBack ? { usage: 'level' } : undefined;
   const handoverBytes = before.peaks[before.hours.findLastIndex((hour) => hour <= firstHour)] ?? 0;
@@ -173,6 +170,13 @@ function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)):
   if (wasThere) return originOf(before, scene, untilHour);
   // A restart with the same images is no release, and may be timed to come just before the load.
   return one.isRolledBack || one.images !== before.images ? { usage: 'level', release: one } : undefined;
+}
+
+/** Whether the start of the data may have cut off the start of these pods, whose successors grew as far. */
+function isRestOfLeak(one: Generation, { ended }: Scene): boolean {
+  const leaks = [...ended].flatMap(([other, usage]) => (usage === 'growth' ? other : []));
+  const grownBytes = highest(leaks.map(({ peaks }) => highest(peaks)));
+  return leaks.some((next) => follows(next, one)) && peakShare * highest(one.peaks) <= grownBytes;
 }
 
 /** The last hour of the usage, which newer generations may have had too. */

@@ -100,9 +100,11 @@ function hasEnded(one: Generation, { calm, newer }: Afterward, { all, ended, hig
     next.revision !== one.revision || ended.has(next) || (one.hidesReleases && isLeak(one));
   if (!all.some((next) => follows(next, one) && isRelease(next))) return false;
   if (isContinued) return true;
-  if (!hasGrown(one, highBytes)) return calm.length >= hoursAfterLevel;
-  const neverLeveledOff = isLeak(one) || hoursToPeak(one.peaks) >= lateShare * one.peaks.length;
-  return (neverLeveledOff || calm.length >= hoursAfterLevel) && !growsStill(one, newer);
+  const startedLow = startBytesOf(one) <= highBytes;
+  const neverLeveledOff =
+    isLeak(one) || grewEachDay(one) || (startedLow && hoursToPeak(one.peaks) >= lateShare * one.peaks.length);
+  if (!neverLeveledOff && calm.length < hoursAfterLevel) return false;
+  return !(startedLow || neverLeveledOff) || !growsStill(one, newer);
 }
 
 const isLeak = ({ peaks }: Generation): boolean => keptGrowing(peaks);
@@ -117,17 +119,15 @@ function hoursToPeak(peaks: readonly number[]): number {
   return peaks.findIndex((one) => one >= bytes);
 }
 
-/** A rise that takes this long is no daily wave. */
-const longRiseHours = 48;
-/** A rise by less than this share of the peak may be noise. */
-const noiseShare = 0.2;
+/** A leak raises each day's peak by at least this factor. */
+const dailyGrowthRatio = 1.01;
 
-/** Whether the pods started low, or grew for days from a start that was not seen. */
-function hasGrown(one: Generation, highBytes: number): boolean {
-  const { peaks } = one;
-  const startBytes = startBytesOf(one);
-  if (startBytes <= highBytes || isLeak(one)) return true;
-  return hoursToPeak(peaks) >= longRiseHours && startBytes < (peakShare - noiseShare) * highest(peaks);
+/** Whether the pods grew from day to day until their end. That also shows a leak whose start was not seen. */
+function grewEachDay({ peaks }: Generation): boolean {
+  const days = Array.from({ length: Math.floor(peaks.length / 24) }, (_, ago) =>
+    highest(peaks.slice(peaks.length - 24 * (ago + 1), peaks.length - 24 * ago)),
+  );
+  return days.length > 1 && days.slice(1).every((bytes, i) => (days[i] ?? 0) >= dailyGrowthRatio * bytes);
 }
 
 /** Newer pods have lost a growth if they gain less than this share of it. */
@@ -185,6 +185,8 @@ function endOf(one: Generation, scene: Scene): number {
   return next ? endOf(next, scene) : lastHourOf(one);
 }
 
+/** A rise by less than this share of the peak may be noise. */
+const noiseShare = 0.2;
 /** What a rolled-back release did in this many hours came with it, because its owners blamed it. */
 const trialHours = 6;
 

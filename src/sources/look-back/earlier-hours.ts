@@ -9,7 +9,7 @@ import { labelMatcher, quoteRegex } from '../../base/prometheus/promql.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { findKills } from '../../rank/inputs/incidents/kill-series.ts';
-import { chunksOf, fewNamesBytes, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { askInPeriods, chunksOf, fewNamesBytes, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import { type NamesInNamespace, namesLookup } from '../../rank/inputs/workloads/named-peaks.ts';
 import { type EarlierTemplate, hourlyKillOf, joinTemplates } from '../../rank/ledger/earlier-templates.ts';
@@ -33,7 +33,7 @@ export interface HoursSearch extends Question {
 }
 
 /** Managed stores limit the range of a query. */
-const weekHours = 168;
+const weekHours = 168 - minAgeHours;
 /** The answers about this many pods are small enough to read all their weeks at once. */
 const maxPodsSideBySide = 200;
 
@@ -46,10 +46,11 @@ export async function readEarlierHours<Sought extends SoughtHours>(
   for (const some of batchesOf(wanted)) {
     const pods = some.reduce((sum, one) => sum + one.pods, 0);
     const ranges = rangesOf(hoursIn(search.hours), Math.min(weekHours, hoursFor(pods)));
-    const weeks = await pLimit(pods > maxPodsSideBySide ? 1 : ranges.length || 1).map(ranges, (hours) =>
+    const parts = await pLimit(pods > maxPodsSideBySide ? 1 : ranges.length || 1).map(ranges, (range) =>
       // The ranges overlap, because a pod seems new in the first hours of a read.
-      readRange(some, { ...search, hours: { ...hours, first: hours.first - minAgeHours } }),
+      askInPeriods(range, ({ first, last }) => readRange(some, { ...search, hours: { first: first - minAgeHours, last } })),
     );
+    const weeks = parts.flat();
     for (const one of some)
       found.set(
         one,

@@ -17,7 +17,7 @@ import {
 } from '../../explain/sizing/named-past.ts';
 import { hasFewRuns } from '../../plan/review/earlier-evidence.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { EarlierPeak, LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { slotAt } from '../../rank/inputs/queries/slots.ts';
 import { type EarlierTemplate, joinTemplates } from '../../rank/ledger/earlier-templates.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
@@ -138,16 +138,13 @@ const closeRatio = 1.25;
 /** A small container may differ by this much more. */
 const closeBytes = 16 * mebibyte;
 
-function standsOut(
-  { peakBytes = 0, containers }: LookBack,
-  { hours = [], containerHours }: WorkloadHistory,
-): boolean {
+/** If the window leaves usage out, that usage may have begun earlier, so any higher bound matters. */
+function standsOut({ peakBytes = 0, containers }: LookBack, history: WorkloadHistory): boolean {
+  const { hours = [], measuredHours = [], containerHours } = history;
+  const leavesOut = highest(measuredHours) > highest(hours);
   const isAbove = (bytes: number, own: readonly number[]): boolean =>
-    bytes > closeRatio * highest(own) + closeBytes;
-  return (
-    isAbove(peakBytes, hours) ||
-    [...(containers ?? [])].some(([name, peak]) =>
-      isAbove(peak.peakBytes, containerHours?.().get(name) ?? []),
-    )
-  );
+    bytes > (leavesOut ? 1 : closeRatio) * highest(own) + closeBytes;
+  const isHigher = ([name, peak]: readonly [string, EarlierPeak]): boolean =>
+    isAbove(peak.peakBytes, containerHours?.().get(name) ?? []);
+  return isAbove(peakBytes, hours) || [...(containers ?? [])].some(isHigher);
 }

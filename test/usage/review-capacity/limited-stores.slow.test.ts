@@ -100,7 +100,7 @@ test('the cache asks again for the days of pools that had no series', async () =
   const url = await through((times) => keptSince(oldestMs)(times));
   expect(await advice(url, cache)).toEqual(withoutPeaks);
   oldestMs = 0;
-  expect((await advice(url, cache)).nodes).toBe(withPeaks.nodes);
+  expect(await advice(url, cache)).toEqual(withPeaks);
 });
 
 test('no hour is lost if the store moves the steps of a range', async () => {

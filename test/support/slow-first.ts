@@ -20,6 +20,7 @@ const slowFiles: readonly string[] = [
   'usage/explain-incidents/recorded-incidents',
   'usage/review-capacity/window-cache',
   'usage/explain-incidents/rounding-frontend',
+  'plan/months/months',
   'deploy/release',
   'deploy/compose',
   'deploy/dockerfile',

@@ -156,7 +156,8 @@ function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)):
   const older = all.filter((other) => firstHourOf(other) < firstHour);
   if (!isFromStart(one)) return undefined;
   const isLasting = one.isRolledBack || lastsToEnd(one, highBytes);
-  if (startBytesOf(one) <= highBytes) return isLasting ? { usage: one.isRolledBack ? 'level' : 'growth' } : undefined;
+  if (startBytesOf(one) <= highBytes)
+    return isLasting ? { usage: one.isRolledBack ? 'level' : 'growth' } : undefined;
   if (older.length === 0) {
     if (isLeak(one) || isRestOfLeak(one, scene)) return { usage: 'growth' };
     if (!isLasting) return one.peaks.length < minShapeHours ? { usage: 'unplaced' } : undefined;

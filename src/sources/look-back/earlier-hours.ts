@@ -9,7 +9,12 @@ import { labelMatcher, quoteRegex } from '../../base/prometheus/promql.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { findKills } from '../../rank/inputs/incidents/kill-series.ts';
-import { askInPeriods, chunksOf, fewNamesBytes, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import {
+  askInPeriods,
+  chunksOf,
+  fewNamesBytes,
+  type Question,
+} from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import { type NamesInNamespace, namesLookup } from '../../rank/inputs/workloads/named-peaks.ts';
 import { type EarlierTemplate, hourlyKillOf, joinTemplates } from '../../rank/ledger/earlier-templates.ts';
@@ -48,7 +53,9 @@ export async function readEarlierHours<Sought extends SoughtHours>(
     const ranges = rangesOf(hoursIn(search.hours), Math.min(weekHours, hoursFor(pods)));
     const parts = await pLimit(pods > maxPodsSideBySide ? 1 : ranges.length || 1).map(ranges, (range) =>
       // The ranges overlap, because a pod seems new in the first hours of a read.
-      askInPeriods(range, ({ first, last }) => readRange(some, { ...search, hours: { first: first - minAgeHours, last } })),
+      askInPeriods(range, ({ first, last }) =>
+        readRange(some, { ...search, hours: { first: first - minAgeHours, last } }),
+      ),
     );
     const weeks = parts.flat();
     for (const one of some)

@@ -50,7 +50,8 @@ export const eventKinds: readonly EventKind[] = [
     hours: 9 * 24,
     lengths: [72, 400],
     hasLongPods: true,
-    usageAt: (hour, from, size) => (during(from, size) ? grown(size, (hour - from) / size.hours) : size.usual),
+    usageAt: (hour, from, size) =>
+      during(from, size) ? grown(size, (hour - from) / size.hours) : size.usual,
   },
   { name: 'a rollback', isNeed: false, hours: 3, lengths: [1, 20], releases: 'rollback', usageAt: level },
   { name: 'a heavy release', isNeed: false, hours: 48, lengths: [3, 300], usageAt: level },
@@ -115,8 +116,13 @@ const firstHour = -2400;
 /** @param patches the hours at which the request was changed, and its amounts. A patch keeps the image. */
 export function releasesOf(story: Story, patches: ReadonlyMap<number, number>, now: number): Release[] {
   const { kind, hours, releaseHours, high } = story;
-  const scheduled = Array.from({ length: Math.ceil((now - firstHour) / releaseHours) }, (_, i) => firstHour + i * releaseHours + 7);
-  const ofEvent = { none: [], 'at its end': [0], rollback: [-hours, 0], both: [-hours, 0] }[kind.releases ?? 'both'];
+  const scheduled = Array.from(
+    { length: Math.ceil((now - firstHour) / releaseHours) },
+    (_, i) => firstHour + i * releaseHours + 7,
+  );
+  const ofEvent = { none: [], 'at its end': [0], rollback: [-hours, 0], both: [-hours, 0] }[
+    kind.releases ?? 'both'
+  ];
   const isKept = (hour: number) => {
     if (kind.hasLongPods || kind.releases === 'rollback') return hour < -hours || hour > 0;
     // Load that starts with a release can't be told from it.

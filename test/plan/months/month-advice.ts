@@ -25,22 +25,36 @@ const workload = { cluster: undefined, namespace: 'apps', kind: 'Deployment', na
 const nameOf = ({ revision, from }: Release) => `app-${revision}-${from}`;
 
 const hoursOf = ({ from, to }: Release, first: number, last: number) =>
-  Array.from({ length: Math.min(to - 1, last) - Math.max(from, first) + 1 }, (_, i) => Math.max(from, first) + i);
+  Array.from(
+    { length: Math.min(to - 1, last) - Math.max(from, first) + 1 },
+    (_, i) => Math.max(from, first) + i,
+  );
 
 /** @param first is the first hour that the store has, and `length` the hours of the ledger. */
-function historyOf(story: Story, releases: readonly Release[], first: number, last: number, length: number): History {
+function historyOf(
+  story: Story,
+  releases: readonly Release[],
+  first: number,
+  last: number,
+  length: number,
+): History {
   const ledger = createLedger(length * hourMs);
   const series = releases.flatMap((release) => {
     const hours = hoursOf(release, Math.max(first, last - length), last);
     if (hours.length === 0) return [];
     const { revision, image, request, limit } = release;
     const creator = { kind: 'ReplicaSet', name: `app-${revision}` };
-    const containers = [{ name: 'app', kind: 'container' as const, image, requestBytes: mi(request), limitBytes: mi(limit) }];
+    const containers = [
+      { name: 'app', kind: 'container' as const, image, requestBytes: mi(request), limitBytes: mi(limit) },
+    ];
     const life = { first: zero + (hours[0] ?? 0), last: zero + (hours.at(-1) ?? 0) };
     const spec = { cluster: undefined, namespace: 'apps', creator, containers };
     const template = noteTemplate(ledger, spec, life);
     const pod = { ...workload, name: nameOf(release) };
-    Object.assign(lifeOf(podsNamed(ledger, keyOfPod(pod)), pod.name), { specs: [{ fromHour: life.first, template }], lastHour: life.last });
+    Object.assign(lifeOf(podsNamed(ledger, keyOfPod(pod)), pod.name), {
+      specs: [{ fromHour: life.first, template }],
+      lastHour: life.last,
+    });
     ledger.owners.set(workloadKeyText({ ...workload, ...creator }), workload);
     if (story.kind.isKilled && hours.includes(-story.hours)) {
       const atMs = (zero - story.hours - 0.5) * hourMs;
@@ -51,7 +65,13 @@ function historyOf(story: Story, releases: readonly Release[], first: number, la
     return { labels: { namespace: 'apps', pod: pod.name }, hours: hours.map((hour) => zero + hour), values };
   });
   const containerPeaks = series.map((one) => ({ ...one, labels: { ...one.labels, container: 'app' } }));
-  const answers = { keys: plainScope.labels.cadvisor, timeMs: (zero + last) * hourMs - 1, podPeaks: series, containerPeaks, hasSpecs: true };
+  const answers = {
+    keys: plainScope.labels.cadvisor,
+    timeMs: (zero + last) * hourMs - 1,
+    podPeaks: series,
+    containerPeaks,
+    hasSpecs: true,
+  };
   finishAtOnce(recordPeaks(ledger, answers, { slices: [], running: new Set() }));
   return {
     ...noHistory,
@@ -77,17 +97,30 @@ function slotPeaksOf(story: Story, releases: readonly Release[], first: number, 
   return Array.from(slots, ([slot, bytes]) => ({ cluster: undefined, container: '', slot, bytes }));
 }
 
-async function summaryAt(story: Story, patches: ReadonlyMap<number, number>, now: number): Promise<WorkloadSummary> {
+async function summaryAt(
+  story: Story,
+  patches: ReadonlyMap<number, number>,
+  now: number,
+): Promise<WorkloadSummary> {
   const releases = releasesOf(story, patches, now);
   const [storeFirst, last] = [now - 24 * story.storeDays, now - 1];
   const history = historyOf(story, releases, storeFirst, last, 168);
   const newest = releases.at(-1) as Release;
   const name = nameOf(newest);
-  const pod = podOf({ namespace: 'apps', name, uid: name, workload, requestBytes: mi(newest.request), usageBytes: mi(1) });
+  const pod = podOf({
+    namespace: 'apps',
+    name,
+    uid: name,
+    workload,
+    requestBytes: mi(newest.request),
+    usageBytes: mi(1),
+  });
   const timeMs = (zero + last) * hourMs - 1;
   const nodes = [nodeOf({ pods: [pod], capacityBytes: mi(65_536), allocatableBytes: mi(65_536) })];
   const snapshot = { ...snapshotOf(nodes), evaluatedAtMs: timeMs, requestMargin: 'auto' as const };
-  const [summary] = finishAtOnce(sizesOf(snapshot, { history, initNeedBytes: new Map(), hasEarlierWeeks: true })).workloads;
+  const [summary] = finishAtOnce(
+    sizesOf(snapshot, { history, initNeedBytes: new Map(), hasEarlierWeeks: true }),
+  ).workloads;
   if (summary === undefined) throw new Error('the story has no workload');
   if (!needsEarlierWeeks(summary)) return summary;
   const first = now - 35 * 24;
@@ -99,11 +132,24 @@ async function summaryAt(story: Story, patches: ReadonlyMap<number, number>, now
     ended: [],
     left: [],
   };
-  const ledger = { read: async <Result>(_timeMs: number, task: (read: History) => Result) => await task(history) };
-  const question = { ledger, timeMs, firstHour: zero + first, margin: 'auto' as const, clusters: [undefined], podsOf: () => [pod] };
-  let verdict = (await judgePasts([summary], () => ({ ...found, templates: undefined }), question)).get(summary);
+  const ledger = {
+    read: async <Result>(_timeMs: number, task: (read: History) => Result) => await task(history),
+  };
+  const question = {
+    ledger,
+    timeMs,
+    firstHour: zero + first,
+    margin: 'auto' as const,
+    clusters: [undefined],
+    podsOf: () => [pod],
+  };
+  let verdict = (await judgePasts([summary], () => ({ ...found, templates: undefined }), question)).get(
+    summary,
+  );
   if (verdict?.needsHours) {
-    const templates = historyOf(story, releases, storeFirst, now - 160, 35 * 24 + 8).ofWorkload(workload, []).templates?.();
+    const templates = historyOf(story, releases, storeFirst, now - 160, 35 * 24 + 8)
+      .ofWorkload(workload, [])
+      .templates?.();
     verdict = (await judgePasts([summary], () => ({ ...found, templates }), question)).get(summary);
   }
   return withLookBack(summary, verdict?.lookBack ?? { days: 0 }, { margin: 'auto' });
@@ -119,7 +165,8 @@ export async function adviceByDay(story: Story, isFollowed: boolean): Promise<nu
     // The review comes shortly before the day's release, so that a patch cuts no life short.
     const now = 24 * day + 6;
     const summary = await summaryAt(story, patches, now);
-    const { requestBytes: fromBytes = mi(firstRequest), recommendedRequestBytes: toBytes = fromBytes } = summary;
+    const { requestBytes: fromBytes = mi(firstRequest), recommendedRequestBytes: toBytes = fromBytes } =
+      summary;
     const isDue = isWorthRestart(summary, { fromBytes, toBytes });
     amounts.push((isDue ? toBytes : fromBytes) / mi(1));
     if (isDue && isFollowed) patches.set(now + 1, toBytes / mi(1));

@@ -17,7 +17,15 @@ test('the advice that is followed is that of months.txt, and has no fault', asyn
   for (const kind of eventKinds)
     for (const storeDays of stores)
       for (const releaseHours of schedules) {
-        const story = { kind, storeDays, releaseHours, usual: 700, high: 3000, hours: kind.hours, swing: 0.1 };
+        const story = {
+          kind,
+          storeDays,
+          releaseHours,
+          usual: 700,
+          high: 3000,
+          hours: kind.hours,
+          swing: 0.1,
+        };
         const followed = await adviceByDay(story, true);
         lines.push(lineOf(story, followed));
         faults.push(...(await faultsOf(story, followed)).map((fault) => `${lineOf(story, [])}${fault}`));
@@ -26,20 +34,23 @@ test('the advice that is followed is that of months.txt, and has no fault', asyn
   await expect(lines.join('')).toMatchFileSnapshot('months.txt');
 }, 300_000);
 
-test.each(eventKinds)('after $name of any size, calm days raise nothing, and a need stays covered', async (kind) => {
-  const sizes = fc.record({
-    usual: fc.integer({ min: 150, max: 1000 }),
-    factor: fc.integer({ min: 3, max: 6 }),
-    hours: fc.integer({ min: kind.lengths[0], max: kind.lengths[1] }),
-    storeDays: fc.constantFrom(...stores),
-    releaseHours: fc.constantFrom(...schedules),
-    swing: fc.constantFrom(0, 0.1, 0.3),
-  });
-  await fc.assert(
-    fc.asyncProperty(sizes, async ({ factor, ...size }) => {
-      const story = { ...size, kind, high: factor * size.usual };
-      expect(await faultsOf(story, await adviceByDay(story, true))).toEqual([]);
-    }),
-    { numRuns: Number(process.env.EVICTRANK_FUZZ_RUNS ?? 3), endOnFailure: true },
-  );
-});
+test.each(eventKinds)(
+  'after $name of any size, calm days raise nothing, and a need stays covered',
+  async (kind) => {
+    const sizes = fc.record({
+      usual: fc.integer({ min: 150, max: 1000 }),
+      factor: fc.integer({ min: 3, max: 6 }),
+      hours: fc.integer({ min: kind.lengths[0], max: kind.lengths[1] }),
+      storeDays: fc.constantFrom(...stores),
+      releaseHours: fc.constantFrom(...schedules),
+      swing: fc.constantFrom(0, 0.1, 0.3),
+    });
+    await fc.assert(
+      fc.asyncProperty(sizes, async ({ factor, ...size }) => {
+        const story = { ...size, kind, high: factor * size.usual };
+        expect(await faultsOf(story, await adviceByDay(story, true))).toEqual([]);
+      }),
+      { numRuns: Number(process.env.EVICTRANK_FUZZ_RUNS ?? 3), endOnFailure: true },
+    );
+  },
+);

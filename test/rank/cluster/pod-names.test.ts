@@ -1,7 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { endExpression, podNamesOf } from '../../../src/rank/cluster/names/pod-names.ts';
+import { podNamesOf } from '../../../src/rank/cluster/names/pod-names.ts';
+import { endExpression } from '../../../src/rank/inputs/workloads/name-ends.ts';
 
 test.each([
   ['Deployment', 'search', 'search-7f6c5b8d94-x2k4p', true],

@@ -382,8 +382,8 @@ describe("what a workload's own samples don't show", () => {
   });
 
   test.each([
-    ['the limit of a kill between two samples', 'killed', 2272],
-    ['that limit and the usage of its sidecar', 'meshed', 2752],
+    ['the limit of a kill between two samples, with its wide margin', 'killed', 2944],
+    ['that limit and the usage of its sidecar', 'meshed', 3328],
     ['no limit of another crash', 'crashed', 800],
     ['no limit of a kill before the look-back, which its pod still reports', 'long-ago', 800],
     ['the peak of the Deployment that it replaced in the window', 'moved', 2272],
@@ -415,7 +415,7 @@ describe("what a workload's own samples don't show", () => {
   });
 });
 
-test('a cut after a fixed leak, which needs no look-back, still names a busier cluster', async () => {
+test('a cut after a fixed leak still names a busier cluster', async () => {
   const text = await run('leak', 'review --cluster=us');
   expect(text).toContain('4096Mi → 576Mi');
   expect(text).toContain('not for a manifest shared with eu');

@@ -50,6 +50,8 @@ interface Store {
   readonly nodeGi?: number;
   readonly from?: number;
   readonly to?: number;
+  /** True if the earlier weeks have the specs and owners of all pods. Otherwise only restarted pods have them. */
+  readonly hasOwners?: boolean;
 }
 
 /** Before the window, only what a look-back reads is written, which keeps the store small. */
@@ -60,6 +62,7 @@ export function* storeOf({
   nodeGi = 128,
   from = 36,
   to = 0,
+  hasOwners = false,
 }: Store): Generator<WrittenSeries> {
   const cluster = clusterOf({
     nowMs,
@@ -73,12 +76,12 @@ export function* storeOf({
     const period = { startMs, endMs: weekMs - minuteMs, ...common };
     for (const one of seriesOf(cluster, { ...period, stateStepMs: dayMs }))
       if (one.labels.__name__ === 'container_memory_working_set_bytes') yield one;
-    const restarted = cluster.pods.filter(({ containers }) =>
-      containers.some(({ restarts }) => restarts.length > 0),
+    const restarted = cluster.pods.filter(
+      ({ containers }) => hasOwners || containers.some(({ restarts }) => restarts.length > 0),
     );
     for (const one of seriesOf({ ...cluster, pods: restarted }, period))
       if (
-        /(pod_created|container_(resource_limits|status_(restarts_total|\w*terminated_reason)))$/.test(
+        /(pod_(created|info|status_phase)|(replicaset|job)_owner|container_(info|resource_(limits|requests)|status_(restarts_total|\w*terminated_reason)))$/.test(
           one.labels.__name__ ?? '',
         )
       )

@@ -2,9 +2,9 @@
  * Which pod names a workload generates. Series of usage have no owner, and the owners of old pods may not be stored, so only
  * names find a workload's distant past. They can also match a neighbor, so they only ever hold a lower request back.
  */
-// cspell:ignore aeiou
 
 import { quoteRegex } from '../../../base/prometheus/promql.ts';
+import { noWords } from '../../inputs/workloads/name-ends.ts';
 import { familyNameOf, longestPrefix, looksGenerated } from './generated-name.ts';
 import { hasRole, isGroup, lastingKinds, noWord, ownerNameOf } from './role.ts';
 
@@ -26,18 +26,6 @@ const random = '[a-z0-9]{5}';
 
 /** An ordinal, or five random characters after any of: a hash, a version, the time of a run, and that time with an index. */
 export const usualEnd = `-(?:[0-9]+|(?:(?:${hash}|[0-9]+|[0-9]{8}-[0-9]+)-)?${random})`;
-
-/** The parts that name no role, as `noWord` in role.ts has them. */
-const noWordPart = '(?:[^-]?|pod|[0-9]+|[^aeiou-]{5,}|[0-9a-f]{6,}|[^-]*[0-9][a-z][^-]*)';
-const noWords = `(?:-${noWordPart})*`;
-
-/**
- * A part can match several alternatives of `noWordPart`. Prometheus doesn't mind, but JavaScript would try each combination of
- * them, which takes hours for one name. It never returns into a lookahead.
- */
-export function endExpression(end: string): RegExp {
-  return new RegExp(`^${end.replaceAll(noWords, () => `(?:-(?=${noWordPart}(?![^-]))[^-]*)*`)}$`);
-}
 
 /** What an owner adds to name the controller of one revision. */
 const revisionOf: Readonly<Record<string, RegExp>> = {

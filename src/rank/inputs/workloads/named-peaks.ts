@@ -22,6 +22,7 @@ import {
   type UsageSource,
   usageKeys,
 } from '../queries/usage-sources.ts';
+import { endExpression } from './name-ends.ts';
 
 /** The pods of a namespace whose names are `prefix`, followed by the pattern `end`. */
 export interface NamesInNamespace {
@@ -177,6 +178,6 @@ export function namesLookup<Names extends NamesInNamespace>(
         length > pod.length ? [] : (byPrefix.get(`${namespace}/${pod.slice(0, length)}`) ?? []),
       )
       .filter(({ prefix, end }) =>
-        valueAt(patterns, end, () => new RegExp(`^${end}$`)).test(pod.slice(prefix.length)),
+        valueAt(patterns, end, () => endExpression(end)).test(pod.slice(prefix.length)),
       );
 }

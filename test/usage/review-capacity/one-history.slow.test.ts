@@ -1,0 +1,218 @@
+/** One judge sees all 35 days, in a store that has the owners of all pods. Amounts are in MiB, and times in days before now. */
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
+import { dayMs, hourMs, mi } from '../../../demo/cluster/units.ts';
+import { formatDate } from '../../../src/base/foundation/time.ts';
+import { loopAt } from '../../show/service/loop-at.ts';
+import { startHoldingProxy } from '../../support/holding-proxy.ts';
+import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
+import { commandOutput, type ReviewJson } from '../../support/review.ts';
+import { ago, nowMs, release, storeOf, surge } from './month.ts';
+
+const hashes = ['84c7d9b6f5', '59f8b7d6c4', '6d5c8f7b94', '7b9d6c5f48', '5c4f9d8b76'];
+type Usage = number | ((timeMs: number) => number);
+
+/** One release from each of these days on. */
+function releases(id: string, ...all: readonly (readonly [number, Usage, ContainerSpec?])[]): PodSpec[] {
+  return all.map(([from, use, spec], i) => {
+    const usage = typeof use === 'number' ? mi(use) : use;
+    const containers = [{ request: mi(4096), limit: mi(6144), image: `app:${i}`, usage, ...spec }];
+    const to = all[i + 1]?.[0];
+    return release(id, 0, { hash: hashes[i] ?? '', from, containers, ...(to && { to }) });
+  });
+}
+
+const leakFrom = (days: number) => (timeMs: number) => mi(500 + (500 * (timeMs - ago(days))) / dayMs);
+const fixedLeak = (name: string, days: number, spec?: ContainerSpec) =>
+  releases(`shop/${name}`, [40, 500], [days + 4, leakFrom(days + 4)], [days, 500, spec ?? {}]);
+
+function runs(id: string, days: readonly number[], request: number, use: number): PodSpec[] {
+  const [namespace = '', name = ''] = id.split('/');
+  return days.map((from, i) => {
+    const job = `${name}-${29_400_000 + i}`;
+    return {
+      namespace,
+      name: `${job}-x2k9p`,
+      node: 'n1',
+      owner: { kind: 'Job', name: job },
+      workload: { kind: 'CronJob', name },
+      containers: [{ request: mi(request), limit: mi(12_288), usage: mi(use) }],
+      createdMs: ago(from),
+      end: { atMs: ago(from) + 2 * hourMs, phase: 'Succeeded' },
+      deletedMs: i < days.length - 1 ? ago(from - 0.5) : undefined,
+    };
+  });
+}
+
+const killed = (...days: number[]) => days.map((day) => ({ atMs: ago(day), reason: 'OOMKilled' as const }));
+const store = { request: mi(2048), limit: mi(3072), usage: mi(1700) };
+const [good, bad] = releases('shop/undone', [40, 500], [12, 3700]) as [PodSpec, PodSpec];
+const highHeap = (timeMs: number) => mi(timeMs >= ago(16) ? 3400 : 500);
+
+const pods = [
+  ...fixedLeak('fixed3', 3),
+  ...fixedLeak('fixed6', 6.5),
+  ...fixedLeak('fixed10', 10),
+  ...fixedLeak('followed', 6.5, { request: mi(576) }),
+  good,
+  { ...bad, deletedMs: ago(11.875) },
+  { ...good, name: good.name.replace(/p$/, 'z'), createdMs: ago(11.875), deletedMs: undefined },
+  ...releases('shop/lighter', [40, 3000], [23, 3000], [21, 500], [9, 500]),
+  ...releases('shop/heap', [40, 500], [18, highHeap], [11, 500]),
+  ...releases('shop/ledger', [40, surge(500, 3400, 12)], [5.5, leakFrom(5.5)], [2, 500]),
+  ...releases('shop/reports', [40, 500]),
+  ...runs('shop/reports', [30, 20, 10, 2], 6144, 5000),
+  ...runs('jobs/weekly', [29.5, 22.5, 15.5, 8.5, 1.5], 8192, 2600),
+  ...runs('jobs/monthly', [10], 2048, 4700),
+  ...releases(
+    'kills/fixed',
+    [40, 210, { request: mi(512), limit: mi(512), restarts: killed(10, 9.5) }],
+    [9, 210, { request: mi(2048), limit: mi(4096) }],
+  ),
+  release('kills/store', 0, {
+    hash: hashes[0] ?? '',
+    to: 1,
+    containers: [store, { name: 'uploader', request: mi(128), limit: mi(768), usage: surge(40, 383, 16) }],
+  }),
+  release('kills/store', 0, {
+    from: 1,
+    containers: [
+      store,
+      {
+        name: 'uploader',
+        request: mi(40),
+        limit: mi(64),
+        usage: mi(60),
+        restarts: killed(0.8, 0.6, 0.3, 0.1),
+      },
+    ],
+  }),
+  ...releases('kills/probed', [90, 500, { restarts: [...killed(60), { atMs: ago(10), reason: 'Error' }] }]),
+];
+
+function* allSeries() {
+  yield* storeOf({ labels: { store: 'one' }, pods, hasOwners: true });
+  const inCluster = (store: string, cluster: string) => ({
+    labels: { store, cluster },
+    nodes: [cluster],
+    from: 7.2,
+  });
+  yield* storeOf({ ...inCluster('kinds', 'staging'), pods: [release('shop/api', 500, { node: 'staging' })] });
+  const larger = release('shop/api', 0, {
+    node: 'prod',
+    containers: [{ request: mi(8192), usage: mi(6000) }],
+  });
+  yield* storeOf({
+    ...inCluster('kinds', 'prod'),
+    pods: [{ ...larger, workload: { kind: 'Rollout', name: 'api' } }],
+  });
+  yield* storeOf({
+    ...inCluster('moved', 'blue'),
+    pods: [release('shop/api', 1800, { node: 'blue', to: 4 })],
+    to: 4,
+  });
+  yield* storeOf({
+    ...inCluster('moved', 'green'),
+    pods: [release('shop/api', 400, { node: 'green', from: 4 })],
+    from: 4,
+  });
+}
+
+let prometheus: TestPrometheus;
+let review: ReviewJson;
+const run = async (line: string, name = 'one', url = prometheus.url) =>
+  (
+    await commandOutput(nowMs, [
+      ...line.split(' '),
+      `--prometheus.selector=store="${name}"`,
+      `--prometheus.url=${url}`,
+    ])
+  ).replace(/\s+/g, ' ');
+const rowOf = (id: string, kind = 'Deployment', from = review) =>
+  from.workloads.find((row) => `${row.namespace}/${row.workload}` === id && row.workloadKind === kind);
+
+beforeAll(async () => {
+  prometheus = await startPrometheusWith(allSeries(), { blockDays: 80 });
+  review = JSON.parse(await run('review -o json'));
+});
+afterAll(() => prometheus?.stop());
+
+test.each([
+  ['a leak that was fixed three days ago', 'shop/fixed3', 576],
+  ['a leak that has nearly left the window', 'shop/fixed6', 576],
+  ['a leak before the window', 'shop/fixed10', 576],
+  ['a leak after its cut was made', 'shop/followed', 576],
+  ['a rollback before the window', 'shop/undone', 576],
+  ['a level that a release ended', 'shop/lighter', 576],
+  ['a heap that load raised', 'shop/heap', 3776],
+  ['a month end before a fixed leak', 'shop/ledger', 3776],
+  ['the peak of a CronJob with the same name', 'shop/reports', 576],
+  ['a kill whose limit was raised nine days ago', 'kills/fixed', 1024],
+  ['a restart long after a kill', 'kills/probed', 576],
+])('%s gives %s a request of %i', (_what, id, want) => {
+  expect(rowOf(id)?.recommendedRequestBytes).toBe(mi(want));
+});
+
+test('five weekly runs prove a lower request', () => {
+  expect(rowOf('jobs/weekly', 'CronJob')?.recommendedRequestBytes).toBe(mi(3072));
+});
+
+test("a monthly job's last run is named, and so is its excess", async () => {
+  const lastRun = `4700Mi on ${formatDate(ago(10) + 2 * hourMs)}, over its request of 2048Mi`;
+  const screen = await run('jobs/monthly');
+  expect(screen).toContain(`it had no run in the window. Its last run peaked at ${lastRun}.`);
+  expect(screen).toMatch(/The last one ran about (9|10) days ago/);
+  expect(await run('review --verbose')).toContain(`jobs/monthly (${lastRun})`);
+});
+
+test('the limit after a kill covers what its container needed before the window', async () => {
+  const { containers = [] } =
+    rowOf('kills/store', 'Deployment', JSON.parse(await run('review -n kills -o json --raise-limits'))) ?? {};
+  const limits = containers.map(({ name, recommendedLimitBytes }) => [name, recommendedLimitBytes]);
+  expect(Object.fromEntries(limits)).toEqual({ app: null, uploader: mi(440) });
+});
+
+test('a second review has the same advice, and reads no earlier hours', async () => {
+  const proxy = await startHoldingProxy(prometheus.url);
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-month-'));
+  const line = `review -o json --window.cache=${folder.path}/cache`;
+  try {
+    await run(line, 'one', proxy.url);
+    proxy.forget();
+    expect(JSON.parse(await run(line, 'one', proxy.url)).workloads).toEqual(review.workloads);
+    expect(proxy.queries.filter(({ startMs }) => startMs < ago(12))).toEqual([]);
+  } finally {
+    await proxy.stop();
+  }
+});
+
+test('a cluster that runs other requests under the same name holds no cut back', async () => {
+  expect(await run('review --patch --cluster=staging', 'kinds')).toContain('memory: 576Mi');
+});
+
+test('a replaced cluster counts, also if only the window file still has it', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-month-'));
+  const flags = {
+    'labels.cluster': 'cluster',
+    'prometheus.selector': 'store="moved"',
+    'window.file': join(folder.path, 'window'),
+  };
+  const advised = [];
+  for (const hasBlue of [true, false]) {
+    const service = loopAt(prometheus.url, flags);
+    const { instant, range } = service.wire.client;
+    const stored = (query: string) =>
+      hasBlue ? query : query.replaceAll('store="moved"', 'store="moved",cluster!="blue"');
+    service.wire.client = {
+      instant: (asked) => instant({ ...asked, query: stored(asked.query) }),
+      range: (asked) => range({ ...asked, query: stored(asked.query) }),
+    };
+    const { snapshot } = await service.at(0);
+    await service.save();
+    advised.push(snapshot.workloads.map(({ recommendedRequestBytes }) => recommendedRequestBytes));
+  }
+  expect(advised).toEqual([[mi(2016)], [mi(2016)]]);
+});

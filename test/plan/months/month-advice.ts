@@ -133,7 +133,8 @@ async function summaryAt(
     left: [],
   };
   const ledger = {
-    read: async <Result>(_timeMs: number, task: (read: History) => Result) => await task(history),
+    read: async <Result>(_timeMs: number, task: (read: History) => Result | Promise<Result>) =>
+      await task(history),
   };
   const question = {
     ledger,

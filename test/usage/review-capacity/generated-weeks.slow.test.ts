@@ -150,7 +150,8 @@ function runsOf({ habit, need, minute, name }: (typeof partlySeen)[number]): Pod
     workload: { kind: isJob ? 'CronJob' : 'Deployment', name },
     containers: containers.map((one) => ({ request: 2 * working, limit: 2 * working, ...one })),
     createdMs: fromMs,
-    deletedMs: fromMs + minutes * minuteMs,
+    ...(isJob && { end: { atMs: fromMs + minutes * minuteMs, phase: 'Succeeded' } }),
+    deletedMs: fromMs + (minutes + (isJob ? 10 : 0)) * minuteMs,
   });
   const runs = (everyHours: number, minutes: number, usage: number) =>
     Array.from({ length: Math.floor(150 / everyHours) }, (_, run) =>

@@ -21,7 +21,7 @@ export interface Generation {
 
 /**
  * - `level`: the usage came with a release, or was the ordinary level for a week.
- * - `growth`: it grew from the start of the pods.
+ * - `growth`: it grew from the start of the pods, and never leveled off.
  * - `unplaced`: it was there when the data begins, so load may have caused it. It raises nothing, but a cut must cover it.
  */
 export type EndedUsage = 'level' | 'growth' | 'unplaced';
@@ -100,11 +100,16 @@ function hasEnded(one: Generation, { calm, newer }: Afterward, { all, ended, hig
     next.revision !== one.revision || ended.has(next) || (one.hidesReleases && isLeak(one));
   if (!all.some((next) => follows(next, one) && isRelease(next))) return false;
   if (isContinued) return true;
-  const startedLow = startBytesOf(one) <= highBytes;
-  const neverLeveledOff =
-    isLeak(one) || grewEachDay(one) || (startedLow && hoursToPeak(one.peaks) >= lateShare * one.peaks.length);
-  if (!neverLeveledOff && calm.length < hoursAfterLevel) return false;
-  return !(startedLow || neverLeveledOff) || !growsStill(one, newer);
+  const isGrowth = neverLeveledOff(one, highBytes);
+  if (!isGrowth && calm.length < hoursAfterLevel) return false;
+  const hasGrown = isGrowth || startBytesOf(one) <= highBytes;
+  return !hasGrown || !growsStill(one, newer);
+}
+
+function neverLeveledOff(one: Generation, highBytes: number): boolean {
+  const { peaks } = one;
+  const peakedLate = startBytesOf(one) <= highBytes && hoursToPeak(peaks) >= lateShare * peaks.length;
+  return peakedLate || isLeak(one) || grewEachDay(one);
 }
 
 const isLeak = ({ peaks }: Generation): boolean => keptGrowing(peaks);
@@ -156,11 +161,15 @@ function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)):
   const older = all.filter((other) => firstHourOf(other) < firstHour);
   if (!isFromStart(one)) return undefined;
   const isLasting = one.isRolledBack || lastsToEnd(one, highBytes);
-  if (startBytesOf(one) <= highBytes)
-    return isLasting ? { usage: one.isRolledBack ? 'level' : 'growth' } : undefined;
+  if (isLasting && startBytesOf(one) <= highBytes) {
+    if (one.isRolledBack) return { usage: 'level' };
+    // Growth that levels off is a level, which takes a while to reach.
+    if (neverLeveledOff(one, highBytes)) return { usage: 'growth' };
+  }
   if (older.length === 0) {
     if (isLeak(one) || isRestOfLeak(one, scene)) return { usage: 'growth' };
-    if (!isLasting) return one.peaks.length < minShapeHours ? { usage: 'unplaced' } : undefined;
+    const isRest = one.peaks.length < minShapeHours && startBytesOf(one) > highBytes;
+    if (!isLasting) return isRest ? { usage: 'unplaced' } : undefined;
     return { usage: one.isRolledBack || untilHour - firstHour >= ordinaryHours ? 'level' : 'unplaced' };
   }
   if (!isLasting) return undefined;

@@ -25,7 +25,7 @@ export interface EventKind {
   readonly hours: number;
   readonly lengths: readonly [number, number];
   /** The event begins and ends with a release, unless this says otherwise. */
-  readonly releases?: 'none' | 'at its end' | 'rollback';
+  readonly releases?: 'none' | 'at its end' | 'rollback' | 'restart';
   /** The schedule of releases only begins after the event. */
   readonly hasLongPods?: true;
   readonly isKilled?: true;
@@ -71,6 +71,14 @@ export const eventKinds: readonly EventKind[] = [
     lengths: [3, 160],
     releases: 'at its end',
     usageAt: (hour, _from, size) => level(hour, hour, size),
+  },
+  {
+    name: 'a batch after a restart',
+    isNeed: true,
+    hours: 17,
+    lengths: [12, 17],
+    releases: 'restart',
+    usageAt: (hour, from, size) => (from === -size.hours ? grown(size, (hour - from) / 5) : size.usual),
   },
   {
     name: 'a month end before a leak',
@@ -120,9 +128,13 @@ export function releasesOf(story: Story, patches: ReadonlyMap<number, number>, n
     { length: Math.ceil((now - firstHour) / releaseHours) },
     (_, i) => firstHour + i * releaseHours + 7,
   );
-  const ofEvent = { none: [], 'at its end': [0], rollback: [-hours, 0], both: [-hours, 0] }[
-    kind.releases ?? 'both'
-  ];
+  const ofEvent = {
+    none: [],
+    'at its end': [0],
+    rollback: [-hours, 0],
+    restart: [-hours, 0],
+    both: [-hours, 0],
+  }[kind.releases ?? 'both'];
   const isKept = (hour: number) => {
     if (kind.hasLongPods || kind.releases === 'rollback') return hour < -hours || hour > 0;
     // Load that starts with a release can't be told from it.
@@ -135,9 +147,10 @@ export function releasesOf(story: Story, patches: ReadonlyMap<number, number>, n
   const all: Release[] = [];
   for (const [i, from] of starts.entries()) {
     const back = kind.releases === 'rollback' && from === 0 ? all.at(-2) : undefined;
+    const keepsImage = patches.has(from) || (kind.releases === 'restart' && from === -hours);
     all.push({
       revision: back?.revision ?? `r${i}`,
-      image: back?.image ?? (patches.has(from) ? (all.at(-1)?.image ?? '') : `app:${i}`),
+      image: back?.image ?? (keepsImage ? (all.at(-1)?.image ?? '') : `app:${i}`),
       from,
       to: starts[i + 1] ?? now,
       request: patches.get(from) ?? all.at(-1)?.request ?? firstRequest,

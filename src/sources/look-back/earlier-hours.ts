@@ -3,6 +3,7 @@
 import pLimit from 'p-limit';
 import { finishInBackground } from '../../base/foundation/background.ts';
 import { groupBy, valueAt } from '../../base/foundation/maps.ts';
+import { compareText } from '../../base/foundation/text.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { labelMatcher, quoteRegex } from '../../base/prometheus/promql.ts';
@@ -74,7 +75,7 @@ export async function readEarlierHours<Sought extends SoughtHours>(
 function batchesOf<Sought extends SoughtHours>(wanted: readonly Sought[]): Sought[][] {
   return [...groupBy(wanted, ({ end }) => end)].flatMap(([end, alike]) => {
     const byText = groupBy(alike, ({ namespace, prefix }) => `${namespace}/${prefix}`);
-    return chunksOf([...byText.keys()].sort(), fewNamesBytes - end.length).map((texts) =>
+    return chunksOf([...byText.keys()].sort(compareText), fewNamesBytes - end.length).map((texts) =>
       texts.flatMap((text) => byText.get(text) ?? []),
     );
   });

@@ -3,9 +3,8 @@
  * matters are the hours and owners read, so that `workload-history.ts` can judge them like those of the window.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
-import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
+import { dayMs, type HourRange, hourAt, hourMs } from '../../base/foundation/time.ts';
 import { ordinaryHours } from '../../explain/sizing/ended-usage.ts';
 import { hoursPerSlot, type SlotPeak } from '../../explain/sizing/named-past.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
@@ -14,9 +13,10 @@ import { podNamesOf, unknownOwnerOf, usualEnd } from '../../rank/cluster/names/p
 import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
-import { slotAt } from '../../rank/inputs/queries/slots.ts';
+import { slotAt, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import type { EarlierTemplate } from '../../rank/ledger/earlier-templates.ts';
+import { highest } from '../../rank/ledger/hour-rows.ts';
 import type { WorkloadPasts } from '../../rank/ledger/looked-back.ts';
 import { forgetBefore, noPeaksFrom } from '../../rank/ledger/named-peaks.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
@@ -75,10 +75,9 @@ export async function readLookBacks(
     judgePasts(some, (summary) => pastOf(summary, hasHours), { ...question, firstHour });
   const bounds = await judge(candidates, false);
   const open = candidates.filter((summary) => bounds.get(summary)?.needsHours);
-  // The week before the first that counts shows how the usage of that one began.
   await readHours(
     open.flatMap((summary) => placesOf.get(summary) ?? []),
-    firstHour - ordinaryHours,
+    firstSlot,
     question,
   );
   const judged = new Map([...bounds, ...(await judge(open, true))]);
@@ -189,7 +188,7 @@ function forgetOld({ peaks: known }: WorkloadPasts, firstSlot: number, windowSta
 /** Reads up to the end of a day, so that the hours of a workload are read at most once a day. Those of others are dropped. */
 async function readHours(
   places: readonly Place[],
-  firstHour: number,
+  firstSlot: number,
   question: LookBackQuestion,
 ): Promise<void> {
   const { known, timeMs } = question;
@@ -199,18 +198,24 @@ async function readHours(
   const due = places.flatMap((place) => {
     const { key, summary, searches } = place;
     const [names] = searches as [Search];
-    const lastSlot = peaksOf(place, ['pods', 'kills']).reduce((last, { slot }) => Math.max(last, slot), 0);
-    const lastHour = Math.min(settledHour, lastSlot * hoursPerSlot);
-    if (lastHour <= (known.hours.get(key)?.lastHour ?? 0)) return [];
+    const slots = peaksOf(place, ['pods', 'kills']).map(({ slot }) => slot);
+    const hours = hoursOfSlots(slots, firstSlot);
+    if (Math.min(settledHour, hours.last) <= (known.hours.get(key)?.lastHour ?? 0)) return [];
     const mayHaveKills = peaksOf(place, ['kills']).length > 0;
-    return { ...names, place, lastHour, pods: Math.max(1, summary.replicas), mayHaveKills };
+    return { ...names, place, hours, pods: Math.max(1, summary.replicas), mayHaveKills };
   });
-  const byScope = groupBy(due, ({ place }) => String(place.isOwn));
-  for (const some of byScope.values()) {
-    const lastDay = Math.ceil(some.reduce((last, { lastHour }) => Math.max(last, lastHour), 0) / 24);
-    const hours = { first: firstHour, last: Math.min(settledHour, 24 * lastDay) };
-    const scope = some[0]?.place.scope ?? question.scope;
+  for (const [scope, some] of Map.groupBy(due, ({ place }) => place.scope)) {
+    const first = some.reduce((hour, { hours }) => Math.min(hour, hours.first), Infinity);
+    const lastDay = Math.ceil(highest(some.map(({ hours }) => hours.last)) / 24);
+    const hours = { first, last: Math.min(settledHour, 24 * lastDay) };
     for (const [{ place }, templates] of await readEarlierHours(some, { ...question, scope, hours }))
       known.hours.set(place.key, { lastHour: hours.last, templates });
   }
+}
+
+/** If pods ran on the first day that counts, the week before it shows how their usage began. */
+function hoursOfSlots(slots: readonly number[], firstSlot: number): HourRange {
+  const first = slots.reduce((a, b) => Math.min(a, b), Infinity);
+  const evidenceHours = first < firstSlot + slotsPerDay ? ordinaryHours : 0;
+  return { first: (first - 1) * hoursPerSlot + 1 - evidenceHours, last: highest(slots) * hoursPerSlot };
 }

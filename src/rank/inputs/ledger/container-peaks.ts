@@ -10,6 +10,7 @@ import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { formatDuration, hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { nearRatio } from '../../../base/kubelet/kill-cause.ts';
 import type { Labels, Sample } from '../../../base/prometheus/client.ts';
+import { PrometheusError } from '../../../base/prometheus/failures.ts';
 import { labelList, maxBy, oneOf, withLabel } from '../../../base/prometheus/promql.ts';
 import { askByName, askHistoryInParts, askSamples } from '../queries/ask-in-parts.ts';
 import { askHours, type HourlySeries, type HoursQuestion } from '../queries/hours.ts';
@@ -58,6 +59,10 @@ export async function askSurpluses(
     const part = narrow(scope, matchers);
     const query = `${withLabel('edge', 'start', surplus(part, atStart))} or ${withLabel('edge', 'end', surplus(part, ''))}`;
     return askSamples('container_peak', query, { ...question, timeMs });
+  }).catch((error: unknown) => {
+    // The start is before the store's retention, so the containers are read instead.
+    if (error instanceof PrometheusError && error.limit?.retentionMs !== undefined) return [];
+    throw error;
   });
 }
 

@@ -42,6 +42,7 @@ export async function createCommandWindow(
   const ledger = createLedgerReader({
     ...backend,
     windowMs,
+    exceptions: source.config.reviewExceptions,
     subject,
     file: cache,
     isCoreOnly: () => isCoreOnly,

@@ -215,6 +215,21 @@ describe.skipIf(missing !== '')(`the Helm chart${missing}`, () => {
     ]);
   });
 
+  it('passes skipped days to the service, with and without quotes', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'evictrank-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, 'values.yaml');
+    const days = '[2026-01-05, "2026-01-07", 2026-01-09/2026-01-11]';
+    writeFileSync(
+      file,
+      `config:\n  review.exception:\n    - {workload: shop/api, skip: ${days}, reason: tests}\n`,
+    );
+    const fileText = settingsOf(helm.objects(requiredValues, '--values', file));
+    expect(loadConfig({ flags: {}, environment: {}, fileText }).reviewExceptions).toMatchObject([
+      { skippedDays: ['2026-01-05', '2026-01-07', '2026-01-09/2026-01-11'] },
+    ]);
+  });
+
   it('needs no nodes/proxy if it connects to kubelets directly', () => {
     const objects = helm.objects({ ...requiredValues, kubeletThresholds: { read: true, direct: true } });
     expect(settingsOf(objects)).toContain('kubernetes.direct-kubelets: true');

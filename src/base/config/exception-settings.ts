@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { mebibyte } from '../foundation/byte-units.ts';
+import { dayRanges } from './day-ranges.ts';
 import { entryList, option } from './load.ts';
 import { bytesOf } from './schemas.ts';
 
@@ -13,6 +14,8 @@ export interface WorkloadException {
   /** Bounds of the request of one pod, in whole MiB. */
   readonly floorBytes?: number | undefined;
   readonly capBytes?: number | undefined;
+  /** The days that don't count for its amounts, in the form of day-ranges.ts. */
+  readonly skippedDays?: readonly string[] | undefined;
   readonly reason: string;
 }
 
@@ -34,27 +37,29 @@ const entry = z
       ignore: z.boolean('must be true or false').default(false),
       floor: amount,
       cap: amount,
+      skip: dayRanges.optional(),
       reason: z.string(reasonHint).trim().min(1, reasonHint).max(500, reasonHint),
     },
     {
       error: (issue) =>
         issue.code === 'unrecognized_keys'
-          ? `has the unknown key ${issue.keys.join(', ')}: use workload, cluster, ignore, floor, cap and reason`
+          ? `has the unknown key ${issue.keys.join(', ')}: use workload, cluster, ignore, floor, cap, skip and reason`
           : `must be written like ${example}`,
     },
   )
   .refine(
-    ({ ignore, floor, cap }) => ignore === (floor === undefined && cap === undefined),
-    'needs either ignore: true, or a floor, a cap or both',
+    ({ ignore, floor, cap, skip }) => ignore === ((floor ?? cap ?? skip) === undefined),
+    'needs either ignore: true, or any of floor, cap and skip',
   )
   .refine(({ floor = 0, cap = Infinity }) => floor <= cap, 'has a floor above its cap')
   .transform(
-    ({ workload, cluster, ignore, floor, cap, reason }): WorkloadException => ({
+    ({ workload, cluster, ignore, floor, cap, skip, reason }): WorkloadException => ({
       workload,
       cluster,
       isIgnored: ignore,
       floorBytes: floor && Math.ceil(floor) * mebibyte,
       capBytes: cap && Math.max(Math.floor(cap), Math.ceil(floor ?? 0)) * mebibyte,
+      skippedDays: skip,
       reason: reason.replaceAll(/[\s\p{C}]+/gu, ' '),
     }),
   );
@@ -73,7 +78,7 @@ export const exceptionOptions = {
     flag: 'review.exception',
     value: 'ENTRY',
     schema: exceptions,
-    help: `Ignore a workload in recommendations, or give its request a floor or cap: ${example}. Can be repeated. See docs/reference/recommendations.md.`,
+    help: `Ignore a workload in recommendations, skip some of its days, or give its request a floor or cap: ${example}. Can be repeated. See docs/reference/recommendations.md.`,
     isList: true,
     hasMappings: true,
   }),

@@ -22,6 +22,8 @@ export interface Past {
   readonly period: HourRange;
   /** True for a job, all of whose runs count. */
   readonly isInRuns: boolean;
+  /** The days that the workload's owner skips. */
+  readonly skipped: readonly HourRange[];
   killsOf(template: Template): readonly HourlyKill[];
 }
 
@@ -36,7 +38,7 @@ export interface CountedPast {
 }
 
 export function countPast(past: Past): CountedPast {
-  const { current, period } = past;
+  const { current, period, skipped } = past;
   const whole = past.all
     .filter(({ spec }) => !spec.isSummary)
     .map((template): CountedTemplate => ({ template, changes: compareContainers(template, current) }));
@@ -52,13 +54,21 @@ export function countPast(past: Past): CountedPast {
     });
   }
   const usages = new Set(ended.values());
-  const counted = ended.size === 0 ? whole : without(['level', 'growth', 'unplaced']);
+  const counted = withoutHours(ended.size === 0 ? whole : without(['level', 'growth', 'unplaced']), skipped);
   return {
     counted,
-    covered: usages.has('unplaced') ? without(['level', 'growth']) : counted,
+    covered: usages.has('unplaced') ? withoutHours(without(['level', 'growth']), skipped) : counted,
     hadLeak: usages.has('growth'),
     notesFor: (peakAt) => notesFor(peakAt, new Set(counted.map(({ template }) => template))),
   };
+}
+
+export function withoutHours(
+  templates: readonly CountedTemplate[],
+  ranges: readonly HourRange[],
+): readonly CountedTemplate[] {
+  if (ranges.length === 0) return templates;
+  return templates.map((one) => ({ ...one, leftOut: [...(one.leftOut ?? []), ...ranges] }));
 }
 
 interface GenerationOfTemplates extends Generation {

@@ -1,8 +1,11 @@
 /** How the exceptions in the settings change a recommendation. The safety checks in gate.ts still apply. */
 
+import { hoursOfDays } from '../../base/config/day-ranges.ts';
 import type { WorkloadException } from '../../base/config/exception-settings.ts';
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
+import type { HourRange } from '../../base/foundation/time.ts';
+import { enumerate } from '../../base/foundation/words.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import { ownerMatcher, readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -10,7 +13,7 @@ import { capOf, type ExceptedFacts, fitsNodes } from './gate.ts';
 import { roundUp } from './memory-amount.ts';
 import type { Recommendation } from './recommendation.ts';
 
-type ExceptionLookup = (workload: WorkloadKey) => WorkloadException | undefined;
+export type ExceptionLookup = (workload: WorkloadKey) => WorkloadException | undefined;
 
 /** The first entry that matches counts. */
 export function exceptionLookup(all: readonly WorkloadException[] = []): ExceptionLookup {
@@ -31,6 +34,15 @@ export function exceptionLookup(all: readonly WorkloadException[] = []): Excepti
           cluster === workload.cluster && matches({ namespace: workload.namespace, workload }),
       )?.exception;
   };
+}
+
+export function skippedHours(exception: WorkloadException | undefined): readonly HourRange[] {
+  return exception?.skippedDays?.map(hoursOfDays) ?? [];
+}
+
+/** Follows a statement about a workload's peak or days, which may not hold for the skipped ones. */
+export function exceptSkippedDays({ exception }: Pick<ExceptedFacts, 'exception'>): string {
+  return exception?.skippedDays ? ', except on skipped days' : '';
 }
 
 /**
@@ -70,12 +82,13 @@ export function recommendWithException(
 /** Returns a text such as `floor of 2048Mi: needed after a failover`. */
 export function exceptionText(facts: ExceptedFacts): string | undefined {
   if (facts.exception === undefined) return undefined;
-  const { isIgnored, floorBytes, capBytes, reason, cluster } = facts.exception;
+  const { isIgnored, floorBytes, capBytes, skippedDays, reason, cluster } = facts.exception;
   const suspended = capOf(facts) === undefined ? ' (not applied after an OOM kill)' : '';
   const parts = [
     isIgnored && 'ignored',
     floorBytes && `floor of ${formatMebibytes(floorBytes)}`,
     capBytes && `cap of ${formatMebibytes(capBytes)}${suspended}`,
+    skippedDays && `skips ${enumerate(skippedDays)}`,
   ];
   return `${parts.filter(Boolean).join(', ')}${cluster ? ` in the cluster ${cluster}` : ''}: ${reason}`;
 }

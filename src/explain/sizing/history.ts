@@ -91,10 +91,12 @@ export interface WorkloadHistory {
   /** The most pods that ran at once in each hour. */
   readonly podCounts?: (() => readonly number[]) | undefined;
   /**
-   * `measuredHours`, adjusted to today's pods: with added containers, and without removed containers and usage that a release
-   * has ended.
+   * `measuredHours`, adjusted to today's pods: with added containers, and without removed containers, usage that a release
+   * has ended, and skipped days.
    */
   readonly hours?: readonly number[] | undefined;
+  /** Set if its owner skips a day of the window, because its ratio still counts that day. */
+  readonly allDays?: Pick<WorkloadHistory, 'hours' | 'requestRatios'> | undefined;
   /** The adjusted hourly peaks of each container, by its current name. */
   readonly containerHours?: (() => ReadonlyMap<string, readonly number[]>) | undefined;
   /** The highest peak / request among the pods, or undefined if they all had today's containers and request. */

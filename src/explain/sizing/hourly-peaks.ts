@@ -40,6 +40,30 @@ export function summarizeHourlyPeaks(
   return extend(summary, judgeHours(hours, requestBytes, ratios));
 }
 
+/**
+ * Adds the measured ratio to the figures of the days that count. If no such day has data, there are too few hours for any amount.
+ * @param all the figures with the skipped days, if there are any.
+ */
+export function withSkippedDays(
+  counted: HourlyPeaks | undefined,
+  all: HourlyPeaks | undefined,
+): HourlyPeaks | undefined {
+  if (all === undefined) return counted;
+  return counted
+    ? extend(counted, { peakRequestRatio: all.peakRequestRatio })
+    : extend(all, { observedHours: 0 });
+}
+
+interface Peaked {
+  readonly hourly?: HourlyPeaks | undefined;
+  readonly skippedPeakBytes?: number | undefined;
+}
+
+/** The peak that ratios and tables show. */
+export function measuredPeakBytes({ hourly, skippedPeakBytes }: Peaked): number | undefined {
+  return skippedPeakBytes ?? hourly?.peakBytes;
+}
+
 function judgeHours(
   hours: readonly number[],
   requestBytes: number,

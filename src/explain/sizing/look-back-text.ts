@@ -4,9 +4,10 @@ import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { formatDate, hourMs } from '../../base/foundation/time.ts';
 import { count } from '../../base/foundation/words.ts';
 import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { ExceptedFacts } from './gate.ts';
 import { type Recommendation, recommendRequest } from './recommendation.ts';
 
-type Looked = Pick<SizingFacts, 'lookBack' | 'hourly'>;
+type Looked = Pick<SizingFacts, 'lookBack' | 'hourly'> & Pick<ExceptedFacts, 'exception'>;
 
 /** Such as `3400Mi on 2026-12-18`. */
 export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster, isOfKill }: LookBack): string {
@@ -50,7 +51,9 @@ export function coveredDays({ lookBack, hourly }: Looked): number {
   return lookBack?.days ?? Math.max(1, Math.round((hourly?.spanHours ?? 0) / 24));
 }
 
-export const coveredDaysText = (facts: Looked): string => count(coveredDays(facts), 'day');
+export function coveredDaysText(facts: Looked): string {
+  return `${count(coveredDays(facts), 'day')}${facts.exception?.skippedDays ? ' without the skipped ones' : ''}`;
+}
 
 /** The sentence next to a lower request that can be copied. */
 export function coverageText(sized: Looked & { readonly recommendation: Recommendation }): string {

@@ -66,9 +66,13 @@ export function countedHours(
   row: HourRow | undefined,
   window: HourRange,
 ): number[] {
-  const hours = listHours(row, window);
+  return withoutRanges(listHours(row, window), leftOut, window);
+}
+
+/** Sets these ranges of a window's hours to NaN, and returns the same list. */
+export function withoutRanges(hours: number[], ranges: readonly HourRange[], window: HourRange): number[] {
   const placeOf = (hour: number): number => Math.max(0, hour - window.first);
-  for (const { first, last } of leftOut) hours.fill(Number.NaN, placeOf(first), placeOf(last + 1));
+  for (const { first, last } of ranges) hours.fill(Number.NaN, placeOf(first), placeOf(last + 1));
   return hours;
 }
 

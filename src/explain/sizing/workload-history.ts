@@ -35,11 +35,12 @@ import {
   type WorkloadTemplates,
   withoutOtherRoles,
 } from '../../rank/ledger/workloads.ts';
-import { countPast, type Past, type TodaysNeeds, todaysNeeds } from './counted-hours.ts';
+import { countPast, type Past, type TodaysNeeds, todaysNeeds, withoutHours } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
 import { daysWithData, findEarlierPeaks, judgeRuns } from './earlier-weeks.ts';
 import { ordinaryHours } from './ended-usage.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
+import { type ExceptionLookup, skippedHours } from './exceptions.ts';
 import type { History, KillFacts, PodTemplate, WorkloadHistory } from './history.ts';
 import { judgeKills, type KilledTemplate, killsByHour } from './kills.ts';
 import type { LeakTrend } from './leaks.ts';
@@ -47,7 +48,13 @@ import { findLimitPeak, hasTodaysLimits } from './limit-peak.ts';
 import { isPeakAboveLimit, lowestLimitOf, requestCeiling, requestRatios } from './past-amounts.ts';
 import { withoutEpisodes } from './rare-peak.ts';
 import { findRolloutKills } from './rollout-kills.ts';
-import { type CountedTemplate, compareContainers, countsAt, splitInto } from './todays-containers.ts';
+import {
+  type CountedTemplate,
+  compareContainers,
+  countsAt,
+  splitInto,
+  withoutRanges,
+} from './todays-containers.ts';
 
 /** The facts that are read along with the ledger, and how far the ledger can be trusted. */
 interface Circumstances {
@@ -65,6 +72,7 @@ interface Circumstances {
   /** Returns whether a workload still exists. It is undefined if that was not read. */
   readonly stillExists?: ExistenceLookup | undefined;
   hasMemoryAutoscaler(workload: WorkloadKey): MemoryScaling | undefined;
+  readonly exceptionOf?: ExceptionLookup | undefined;
 }
 
 interface IndexedLedger extends Circumstances {
@@ -161,11 +169,14 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
   const templates = reading.index.templatesOf(workload, running);
   const { all, current } = templates;
   const killsOf = (template: Template): readonly KillStep[] => reading.kills.get(template) ?? [];
+  const family = reading.index.familyOf(workload)?.key;
+  const skipped = skippedHours(reading.exceptionOf?.(workload) ?? (family && reading.exceptionOf?.(family)));
   const past: Past = {
+    skipped,
     all,
     current,
     period: window,
-    isInRuns: workload.kind === 'CronJob' || reading.index.familyOf(workload) !== undefined,
+    isInRuns: workload.kind === 'CronJob' || family !== undefined,
     killsOf: (template) => killsOf(template).map(hourlyKillOf),
   };
   const { counted, covered, hadLeak, notesFor } = countPast(past);
@@ -174,7 +185,8 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
   function needsOf(some: readonly CountedTemplate[]): Omit<TodaysNeeds, 'ofTemplates'> {
     const { hours: own, containerHours } = todaysNeeds(some, window);
     const read = higherHours(own, measured.summary);
-    return { hours: reading.hasUsageOfNow ? read : withUsageNow(read, running), containerHours };
+    const all = reading.hasUsageOfNow ? read : withUsageNow(read, running);
+    return { hours: withoutRanges(all, skipped, window), containerHours };
   }
   const { hours, containerHours } = needsOf(counted);
   const detached = (): EarlierTemplate[] =>
@@ -234,9 +246,12 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       podCountsOf(all, {
         measured: measured.all,
         window,
-        isFamily: reading.index.familyOf(workload) !== undefined,
+        isFamily: family !== undefined,
       }),
     hours,
+    ...(skipped.some(({ last }) => last >= window.first) && {
+      allDays: historyOf(workload, running, { ...reading, exceptionOf: undefined }),
+    }),
     containerHours,
     requestRatios: requestRatios(counted, templates, running, window),
     isStartSeen: isStartSeen(templates, hours, reading),
@@ -256,7 +271,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       const named = unowned.map((template) => ({ template, changes: compareContainers(template, current) }));
       const period = { first: firstHour, last: window.last };
       const { containers, ...peak } = findEarlierPeaks({
-        covered: [...owned, ...named],
+        covered: [...owned, ...withoutHours(named, skipped)],
         period,
         killsOf: whole.killsOf,
         cluster: workload.cluster,

@@ -3,6 +3,7 @@ import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { timesText } from '../../explain/advice/words/wording.ts';
+import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
 import { capOf } from '../../explain/sizing/gate.ts';
 import { growthStep } from '../../explain/sizing/growth-text.ts';
 import { isEnoughForCut, minRunDays } from '../../explain/sizing/hourly-peaks.ts';
@@ -104,11 +105,18 @@ export const workloadFindings = {
   },
   over_requested: {
     title: 'over-requested',
-    find: ({ requestBytes = 0, recommendation: { requestBytes: recommended }, hourly, lookBack, effect }) =>
+    find: ({
+      requestBytes = 0,
+      recommendation: { requestBytes: recommended },
+      hourly,
+      lookBack,
+      effect,
+      exception,
+    }) =>
       recommended !== undefined &&
       requestBytes > recommended * overRequestedRatio &&
       -(effect?.changeBytes ?? 0) >= worthwhileBytes && {
-        numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(Math.max(hourly?.peakBytes ?? 0, lookBack?.peakBytes ?? 0))}`,
+        numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(Math.max(hourly?.peakBytes ?? 0, lookBack?.peakBytes ?? 0))}${exceptSkippedDays({ exception })}`,
         remedy: `request ${formatMebibytes(recommended)}; frees ${readableBytes(-(effect?.changeBytes ?? 0))}`,
       },
     explainedBy: ['above_cap'],

@@ -3,6 +3,7 @@
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
+import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
 import { coverageText } from '../../explain/sizing/look-back-text.ts';
 import { fewPodsNote } from '../../explain/sizing/pod-peaks.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
@@ -20,7 +21,7 @@ export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined
     actionText(change),
     (!fewPods || oomKills > 0) &&
       hourly &&
-      `It peaked at ${formatMebibytes(hourly.peakBytes)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
+      `It peaked at ${formatMebibytes(hourly.peakBytes)}${exceptSkippedDays(change.review)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
     fewPods && `${fewPods}.`,
     isCut && coverageText(change.review),
     isCut && `This frees ${sumsOf([change.patchedChangeBytes]).freed} in ${countedPodsText(change.review)}.`,

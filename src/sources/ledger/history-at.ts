@@ -117,6 +117,7 @@ export function historyAt(reading: LedgerReading, state: ReaderState): LedgerHis
         isLate || backlog.returned.has(cluster ?? '') || (lag !== undefined && isLagging(lag, cluster)),
       hasUsageOfNow: usage.untilMs === timeMs,
       stillExists: facts.stillExists,
+      exceptionOf: reading.exceptionOf,
       leaks: facts.leaks ?? new Map(),
       hasMemoryAutoscaler: (workload) => facts.scalingOf?.(workload),
     }),

@@ -15,6 +15,7 @@
  */
 
 import pLimit from 'p-limit';
+import type { WorkloadException } from '../../base/config/exception-settings.ts';
 import { finishInBackground } from '../../base/foundation/background.ts';
 import { asHeavyWork } from '../../base/foundation/heavy-work.ts';
 import { type Logger, silentLogger } from '../../base/foundation/logger.ts';
@@ -23,6 +24,7 @@ import type { PrometheusClient } from '../../base/prometheus/client.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { describeKills, type ScrapedKill } from '../../explain/incidents/kills.ts';
+import { exceptionLookup } from '../../explain/sizing/exceptions.ts';
 import type { History } from '../../explain/sizing/history.ts';
 import { sampledUntilMs, toleratedLagMs } from '../../rank/cluster/problems/store-lag.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -47,6 +49,8 @@ export interface ReaderSettings extends Backend {
   /** The window is rounded up to whole hours. */
   readonly windowMs: number;
   readonly subject?: PodSelection;
+  /** The days that they skip don't count for amounts. */
+  readonly exceptions?: readonly WorkloadException[];
   /**
    * True for the service, which keeps its reader between refreshes. Such a reader follows the schedule and checks its hours.
    * Otherwise each `advance` reads the usage of all pods.
@@ -129,6 +133,7 @@ export function createLedgerReader(settings: ReaderSettings): LedgerReader {
     subject,
     isLongLived,
     isOnlyForRatios: settings.isOnlyForRatios,
+    exceptionOf: exceptionLookup(settings.exceptions),
     usageIntervalMs: isLongLived ? schedule.usage.intervalMs : 0,
     facts: {},
     extras: {

@@ -1,6 +1,7 @@
 /** What the steps of the ledger's reader share. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
+import type { ExceptionLookup } from '../../explain/sizing/exceptions.ts';
 import type { LeakTrend } from '../../explain/sizing/leaks.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PastNodesLookup } from '../../rank/cluster/pools/node-supply.ts';
@@ -121,6 +122,7 @@ export interface LedgerReading extends Backend, LedgerAccess {
   /** True for the service. A command reads each hour once, so it needs neither updates nor checks. */
   readonly isLongLived: boolean;
   readonly isOnlyForRatios?: boolean | undefined;
+  readonly exceptionOf?: ExceptionLookup;
   /** How often the open hours of all pods are read. */
   readonly usageIntervalMs: number;
   readonly facts: SideFacts;

@@ -93,6 +93,7 @@ export function createRefresher(
     coreClient: createClient('history'),
     scope: backend.scope,
     windowMs,
+    exceptions: config.reviewExceptions,
     isLongLived: true,
     isCoreOnly,
     // A refresh that doesn't wait for the reader has only the kills of the previous refresh, which may have taken longer than the

@@ -107,6 +107,7 @@ export const sameFields = {
     'limitBytes',
     'usualPeakBytes',
     'isUnbounded',
+    'skippedPeakBytes',
     'oomKills',
     'killedAtLimitBytes',
     'isLimitRaised',
@@ -125,7 +126,7 @@ export const sameFields = {
     'confidence',
     'abstention',
   ],
-  exception: ['workload', 'cluster', 'isIgnored', 'floorBytes', 'capBytes', 'reason'],
+  exception: ['workload', 'cluster', 'isIgnored', 'floorBytes', 'capBytes', 'skippedDays', 'reason'],
   workloadKey: ['cluster', 'namespace', 'kind', 'name'],
   hourly: [
     'peakBytes',

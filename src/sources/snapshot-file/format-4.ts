@@ -365,6 +365,7 @@ export interface StoredWorkload {
   readonly usualPeakBytes?: number | undefined;
   readonly rarePeak?: StoredRarePeak | undefined;
   readonly isUnbounded?: true | undefined;
+  readonly skippedPeakBytes?: Amount;
   readonly otherDays?: StoredOtherDays | undefined;
   readonly fewPods?: StoredFewPods | undefined;
   readonly lookBack?:
@@ -434,6 +435,7 @@ interface StoredException {
   readonly isIgnored: boolean;
   readonly floorBytes?: number | undefined;
   readonly capBytes?: number | undefined;
+  readonly skippedDays?: readonly string[] | undefined;
   readonly reason: string;
 }
 

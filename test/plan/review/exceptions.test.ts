@@ -51,11 +51,32 @@ describe('the setting', () => {
     ['{workload: a/b, floor: 2Gi, cap: 1Gi, reason: r}', 'floor above its cap'],
     ['{workload: a/b, cap: 512m, reason: r}', 'cap must be an amount of memory'],
     ['{workload: a/b, cap: 2GB, reason: r}', 'cap must be an amount of memory'],
+    ['{workload: a/b, ignore: true, skip: [2026-01-05], reason: r}', 'needs either ignore: true'],
+    ['{workload: a/b, skip: [], reason: r}', 'skip must list a day'],
+    ['{workload: a/b, skip: [22.12.2026], reason: r}', 'skip must list days in UTC such as 2026-12-22'],
+    ['{workload: a/b, skip: [20261222], reason: r}', 'skip must list days in UTC'],
+    ['{workload: a/b, skip: [2026-01-05T10:00:00Z], reason: r}', 'skip must list days in UTC'],
+    ['{workload: a/b, skip: [2026-02-30], reason: r}', 'has 2026-02-30, which is no date'],
+    ['{workload: a/b, skip: [2026-22-01], reason: r}', 'has 2026-22-01, which is no date'],
+    [
+      '{workload: a/b, skip: [2026-01-07/2026-01-05], reason: r}',
+      'ends before it begins: write 2026-01-05/2026-01-07',
+    ],
+    ['{workload: a/b, skip: [2026-01-05/2999-01-01], reason: r}', 'has 2999-01-01, which is in the future'],
     ['{workload: a/b, max: 1Gi, reason: r}', 'unknown key max'],
     ['a/b', 'must be written like {workload'],
     ['{workload: a/b, cap: 1Gi, reason: r}\n- {workload: a/b, floor: 1Gi, reason: r}', 'entry 2 repeats a/b'],
   ])('refuses %s', (entry, problem) => {
     expect(() => exceptionsOf(entry)).toThrow(problem);
+  });
+
+  test.each([
+    ['[2026-01-05, 2026-01-07/2026-01-09]', ['2026-01-05', '2026-01-07/2026-01-09']],
+    [`['2026-01-05', "2026-01-07/2026-01-07"]`, ['2026-01-05', '2026-01-07']],
+    ['2026-01-05', ['2026-01-05']],
+    ['["2026-01-05T00:00:00Z"]', ['2026-01-05']],
+  ])('skips the days %s', (days, skippedDays) => {
+    expect(exceptionsOf(`{workload: a/b, skip: ${days}, reason: r}`)).toMatchObject([{ skippedDays }]);
   });
 
   test.each([

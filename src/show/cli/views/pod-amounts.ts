@@ -92,7 +92,7 @@ export function weekLines(
   layout: Layout,
 ): string[] {
   if (summary?.hourly === undefined) return [];
-  const { peakBytes } = summary.hourly;
+  const { peakBytes = summary.hourly.peakBytes } = summary;
   const over = timeOverText(summary.hourly);
   const { leak, oomKills, failedRuns } = summary;
   const ofWeek = sentences(

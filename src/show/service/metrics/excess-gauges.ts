@@ -17,11 +17,11 @@ const workload = gaugesOf<JudgedWorkload>('namespace', 'workload_kind', 'workloa
 export const excessGauges = {
   workloadAdjustedPeakRatio: workload({
     name: 'evictrank_workload_adjusted_peak_ratio',
-    help: "Ratio that alerts use in place of evictrank_workload_memory_peak_request_ratio. After a request was raised, it is the peak divided by today's request. It is 0 if the pods are never evicted, or the settings ignore them. Only if the peak is above today's request.",
+    help: "Ratio that alerts use in place of evictrank_workload_memory_peak_request_ratio. After a request was raised, it is the peak divided by today's request. It leaves out the days that an exception skips. It is 0 if the pods are never evicted, or the settings ignore them. Only if the peak is above today's request.",
     samples({ summary, pods }, add) {
       const { peakBytes = 0, requestBytes, exception } = summary;
       if (!requestBytes || peakBytes <= requestBytes) return;
-      const today = peakBytes / requestBytes;
+      const today = (summary.hourly?.peakBytes ?? peakBytes) / requestBytes;
       if (exception?.isIgnored || isNeverEvicted(pods)) add(0);
       else if (today < (peakRequestRatio(summary) ?? Number.POSITIVE_INFINITY)) add(shortened(today));
     },

@@ -1,0 +1,118 @@
+/** Days that an owner skips don't count for a workload's amounts, and all others do. Ratios stay as they were measured. */
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
+import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
+import { dayMs, gi, hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
+import { formatDate } from '../../../src/base/foundation/time.ts';
+import type { WorkloadList } from '../../../src/show/answers/workloads/workloads.ts';
+import { clusterOf } from '../../support/cluster.ts';
+import { fixedMoment } from '../../support/moment.ts';
+import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
+import { remembering } from '../../support/remembering-proxy.ts';
+import { commandOutput, type ReviewJson } from '../../support/review.ts';
+import { startServiceAt } from '../../support/service.ts';
+
+const nowMs = fixedMoment();
+const startMs = nowMs - 14 * dayMs;
+const midnight = (daysAgo: number) => (Math.floor(nowMs / dayMs) - daysAgo) * dayMs;
+const day = (daysAgo: number) => formatDate(midnight(daysAgo));
+
+/** Each peak lasts for most of the given hour of its day. */
+const usageOf =
+  (usual: number, ...peaks: [daysAgo: number, hour: number, mib: number][]) =>
+  (timeMs: number) => {
+    const isNow = ([daysAgo, hour]: (typeof peaks)[number]) =>
+      Math.abs(timeMs - midnight(daysAgo) - (hour + 0.5) * hourMs) < 20 * minuteMs;
+    return mi(peaks.find(isNow)?.[2] ?? usual);
+  };
+const oversized = (...peaks: [number, number, number][]) => ({
+  request: mi(6144),
+  limit: mi(8192),
+  usage: usageOf(1500, ...peaks),
+});
+
+const stories: Record<string, [ContainerSpec, skip: string]> = {
+  calm: [oversized(), day(1)],
+  earlier: [oversized([11, 0, 5200], [11, 23, 5200]), day(11)],
+  recent: [oversized([4, 0, 5200], [3, 23, 5200]), `${day(4)}/${day(3)}`],
+  'month-end': [oversized([11, 12, 5200], [10, 0, 2400]), day(11)],
+  'day-before': [oversized([4, 23, 2400], [3, 12, 5200]), day(3)],
+  killed: [
+    { ...oversized(), restarts: [{ atMs: midnight(11) + 12 * hourMs, reason: 'OOMKilled' }] },
+    day(11),
+  ],
+  runaway: [{ request: mi(1024), usage: usageOf(790, [2, 12, 6000]) }, day(2)],
+  'all-skipped': [oversized(), `${day(15)}/${day(0)}`],
+};
+const pods = Object.entries(stories).map(
+  ([name, [container]]): PodSpec => ({
+    namespace: 'shop',
+    name: `${name}-0`,
+    node: 'n1',
+    owner: { kind: 'StatefulSet', name },
+    containers: [container],
+    createdMs: startMs - dayMs,
+  }),
+);
+const skips = Object.entries(stories).map(
+  ([name, [, skip]]) => `--review.exception={workload: shop/${name}, skip: [${skip}], reason: load tests}`,
+);
+
+let prometheus: TestPrometheus;
+let plain: ReviewJson;
+let skipping: ReviewJson;
+
+const run = (...args: string[]) => commandOutput(nowMs, [...args, `--prometheus.url=${prometheus.url}`]);
+const rowOf = ({ workloads }: ReviewJson, name: string) => workloads.find((one) => one.workload === name);
+const amountOf = (review: ReviewJson, name: string) =>
+  Number(rowOf(review, name)?.recommendedRequestBytes) / mi(1);
+
+beforeAll(async () => {
+  const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: gi(64) }], pods });
+  const period = { startMs, endMs: nowMs, usageStepMs: 4 * minuteMs };
+  prometheus = await remembering(await startPrometheusWith(seriesOf(cluster, period)));
+  plain = JSON.parse(await run('review', '-o', 'json'));
+  skipping = JSON.parse(await run('review', '-o', 'json', ...skips));
+});
+afterAll(() => prometheus?.stop());
+
+test.each(['earlier', 'recent', 'killed'])('%s gets the amount of a workload without that peak', (name) => {
+  expect(amountOf(plain, name)).toBeGreaterThan(5200);
+  expect(amountOf(skipping, name)).toBe(amountOf(plain, 'calm'));
+  expect(rowOf(skipping, name)?.status).toBe('ready');
+});
+
+test.each(['month-end', 'day-before'])('%s still covers the hour next to its skipped day', (name) => {
+  expect(amountOf(skipping, name)).toBeGreaterThan(2400);
+  expect(amountOf(skipping, name)).toBeLessThan(3200);
+});
+
+test('a skipped day answers the question about a rare peak', () => {
+  expect(rowOf(plain, 'runaway')?.status).toBe('needs_decision');
+  expect(rowOf(skipping, 'runaway')?.status).toBeNull();
+});
+
+test('nothing is advised if all days are skipped', () => {
+  expect(rowOf(skipping, 'all-skipped')).toMatchObject({ status: null, recommendedRequestBytes: null });
+});
+
+test('peaks and ratios stay as they were measured', async () => {
+  expect(await run('pods', '-o', 'json', ...skips)).toBe(await run('pods', '-o', 'json'));
+  expect(await run('shop/recent', ...skips)).toContain('It peaked at 5200Mi, 85% of its request.');
+});
+
+test('the service advises the same, and exports the measured ratio', async () => {
+  const service = await startServiceAt(nowMs, prometheus.url, skips);
+  try {
+    const planned = ({ workloads }: ReviewJson | WorkloadList) =>
+      Object.fromEntries(workloads.map((one) => [one.workload, one.plannedRequestBytes]));
+    await vi.waitFor(
+      async () => expect(planned(await service.json('/api/v1/workloads'))).toEqual(planned(skipping)),
+      { timeout: 60_000, interval: 500 },
+    );
+    const { body } = await service.get('/metrics');
+    expect(body).toMatch(/^evictrank_workload_memory_peak_bytes\{.*"recent".* 545/m);
+  } finally {
+    await service.stop();
+  }
+});

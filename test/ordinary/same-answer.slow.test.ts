@@ -10,6 +10,7 @@ import { firstIn, minutesIn, nextIn, stateIn } from './answers/node-readers.ts';
 import { type Comparison, compare, type Question } from './answers/question.ts';
 import { ofIncident, throughKubectl } from './answers/reading.ts';
 import { keptIf, stepInView } from './answers/request-readers.ts';
+import { savingsIn } from './answers/saving-readers.ts';
 import {
   firstInKillOrder,
   isYoung,
@@ -149,6 +150,16 @@ const questions: readonly Question[] = [
           'This released metric also has the amount of a cut that needs a decision (docs/reference/metrics.md).',
       },
     ],
+  },
+  {
+    title: 'Where is the unused memory?',
+    expected: savingsIn.reviewJson,
+    views: {
+      "the review's table": savingsIn.screen,
+      'the report': savingsIn.report,
+      "the API's capacity": savingsIn.api,
+      'the metrics': savingsIn.metrics,
+    },
   },
   {
     title: 'Was anything OOM-killed?',

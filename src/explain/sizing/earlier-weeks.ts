@@ -68,7 +68,7 @@ export function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
     peakBytes,
     atMs: (hour - 0.5) * hourMs,
     ...(isOfKill && { isOfKill }),
-    ...(isDated && { peakHours: hoursAround(hours, hour - period.first) }),
+    ...(isDated && hoursAround(hours, hour, period)),
     ...(cluster !== search.cluster && { cluster: cluster ?? '' }),
     containers,
   };
@@ -93,12 +93,17 @@ function killsIn({ covered, period, killsOf }: PeakSearch): (Peak & { readonly n
   );
 }
 
-function hoursAround(hours: readonly number[], place: number): number {
+function hoursAround(
+  hours: readonly number[],
+  hour: number,
+  period: HourRange,
+): Pick<LookBack, 'peakHours' | 'peakStartMs'> {
+  const place = hour - period.first;
   const isHigh = (at: number): boolean => (hours[at] ?? 0) >= peakShare * (hours[place] ?? 0);
   let [first, last] = [place, place];
   while (isHigh(first - 1)) first--;
   while (isHigh(last + 1)) last++;
-  return last - first + 1;
+  return { peakHours: last - first + 1, peakStartMs: (period.first + first - 1) * hourMs };
 }
 
 /** The days from the first hour with usage until the end of the period. */

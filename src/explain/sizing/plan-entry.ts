@@ -45,9 +45,14 @@ export function advisedTotalBytes(entry: PlanEntry): number | undefined {
   return advisedChange(entry).requestBytes ?? entry.raiseByHandBytes ?? entry.furtherCut?.requestBytes;
 }
 
-/** Returns the entry without its rare peak, for a view that names that peak elsewhere. */
+/** Returns the entry without its question about a peak, for a view that names that peak elsewhere. */
 export function ordinaryEntry(entry: PlanEntry): PlanEntry {
   return entry.ordinary ? { ...entry, ...entry.ordinary } : entry;
+}
+
+/** Whether the entry has no change, and only asks about a held cut. */
+export function isOnlyQuestion({ heldCut, ordinary, requestBytes }: PlanEntry): boolean {
+  return heldCut !== undefined && ordinary?.status === 'ready' && requestBytes === undefined;
 }
 
 /** Whether the plan advises against the recommended request, so that people are not shown it. */

@@ -1,5 +1,5 @@
 import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
-import { advisedTotalBytes, type PlanEntry } from '../../explain/sizing/plan-entry.ts';
+import { advisedTotalBytes, isOnlyQuestion, type PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../../explain/sizing/worth-restart.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 
@@ -10,7 +10,7 @@ import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 export function advisedRequest(summary: WorkloadSummary, entry: PlanEntry | undefined): number | undefined {
   if (entry?.needsOtherRaise || largeRaiseOf(summary)) return undefined;
   const isOpen = entry?.status === 'ready' || entry?.status === 'needs_decision';
-  if (entry === undefined || (isOpen && entry.isRefused)) {
+  if (entry === undefined || isOnlyQuestion(entry) || (isOpen && entry.isRefused)) {
     // Advise only a raise here. A lower request needs a plan that finds it safe, and that the API server would admit.
     return summary.leak === undefined ? dueRaiseBytes(summary) : undefined;
   }

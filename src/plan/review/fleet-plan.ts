@@ -7,6 +7,7 @@
  */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { finishAtOnce, type Steps } from '../../base/foundation/steps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
@@ -18,7 +19,7 @@ import type { Decision } from './decision.ts';
 import { idleClusterText, loweredParts, type OtherCluster } from './idle-clusters.ts';
 import { busierNamesake, namesakeKey, namesakeOf, needOf, ownParts, runSameAmounts } from './namesakes.ts';
 import { isSmall, patchWith, type ReviewPatch } from './patch-plan.ts';
-import { planOf, type SettledChange } from './plan.ts';
+import { planOf, planOnce, type SettledChange } from './plan.ts';
 import { nameOf, type Review, type WorkloadReview } from './review.ts';
 
 export interface Fleet {
@@ -104,6 +105,10 @@ export function neededParts(workload: WorkloadReview, need: ReviewPatch | undefi
 }
 
 export function planFleet(fleet: Fleet, shared: readonly Sharers[]): FleetPlan {
+  return finishAtOnce(planFleetInSteps(fleet, shared));
+}
+
+export function* planFleetInSteps(fleet: Fleet, shared: readonly Sharers[]): Steps<FleetPlan> {
   const decide: Decide = (workload) => decisionIn(fleet, workload);
   const chosen = new Set(fleet.chosen.workloads);
   const isWanted = (workload: WorkloadReview): boolean =>
@@ -120,7 +125,7 @@ export function planFleet(fleet: Fleet, shared: readonly Sharers[]): FleetPlan {
   const joints = new Map(
     groups.map((group) => [group.members, group.refusal ?? jointChange(group, chosen, fleet)]),
   );
-  const planned = joints.size === 0 ? fleet : settle(fleet, joints);
+  const planned = joints.size === 0 ? fleet : yield* settle(fleet, joints);
   const groupOf = new Map(groups.flatMap((group) => group.members.map((one) => [one, group])));
   return {
     ...planned,
@@ -291,7 +296,7 @@ function changeTo(
 }
 
 /** Plans again until no joint change is held back. Each one that is gets its reason in `joints`. */
-function settle(fleet: Fleet, joints: Map<readonly WorkloadReview[], Joint>): Fleet {
+function* settle(fleet: Fleet, joints: Map<readonly WorkloadReview[], Joint>): Steps<Fleet> {
   const settled = new Map(
     [...joints].flatMap(([members, joint]) =>
       members.map((one, index): [WorkloadReview, SettledChange] => {
@@ -320,6 +325,7 @@ function settle(fleet: Fleet, joints: Map<readonly WorkloadReview[], Joint>): Fl
     chosen: replan(chosen, chosen.workloads),
     compared: compared && replan(compared, []),
   };
+  yield* planOnce(planned.chosen);
   let isStable = true;
   for (const [members, joint] of joints) {
     const blocked =
@@ -329,5 +335,5 @@ function settle(fleet: Fleet, joints: Map<readonly WorkloadReview[], Joint>): Fl
     joints.set(members, `in ${clusterNameOf(blocked, fleet)}, ${noteClause(note)}`);
     isStable = false;
   }
-  return isStable ? planned : settle(fleet, joints);
+  return isStable ? planned : yield* settle(fleet, joints);
 }

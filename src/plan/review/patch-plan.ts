@@ -16,7 +16,7 @@ import {
 import { isWorthRestart } from '../../explain/sizing/worth-restart.ts';
 import type { ContainerRequest } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { NewRequest } from './new-requests.ts';
-import type { WorkloadReview } from './review.ts';
+import type { WorkloadReview } from './workload-review.ts';
 
 /** A recommendation that changes a workload. */
 export interface ReviewPatch extends NewRequest {

@@ -3,6 +3,7 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import { mayLowerLimits } from '../../explain/sizing/gate.ts';
+import { isOnlyQuestion } from '../../explain/sizing/plan-entry.ts';
 import type { Abstention } from '../../explain/sizing/recommendation.ts';
 import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { Offer } from './offers.ts';
@@ -60,7 +61,10 @@ export function planPatchSet(review: Review): PatchSet {
   const withheld = (reason: Abstention): WorkloadReview[] =>
     workloads.filter(({ recommendation, largeRaise }) => recommendation.abstention === reason && !largeRaise);
   // A limit holds nothing back if the request can stay anyway.
-  const due = workloads.filter((workload) => review.includesSmall || whole.get(workload)?.entry);
+  const due = workloads.filter((workload) => {
+    const entry = whole.get(workload)?.entry;
+    return review.includesSmall || (entry && !isOnlyQuestion(entry));
+  });
   const limited = due.filter((workload) =>
     sizedParts(workload).some(({ isLimitHeld, limitDoubt }) => isLimitHeld && limitDoubt === undefined),
   );
@@ -99,7 +103,7 @@ export function planPatchSet(review: Review): PatchSet {
       change && obstacle?.kind === 'no_room' ? `${nameOf(change.review)} ${obstacle.reason}.` : [],
     ),
     needs,
-    small: stoppedBy('small').length,
+    small: stoppedBy('small').filter((change) => !change.review.heldCut).length,
   };
 }
 

@@ -5,7 +5,7 @@ import { enumerate, sentences } from '../../base/foundation/words.ts';
 import { failedRunsText } from '../../explain/advice/words/kill-wording.ts';
 import { fitsNodes, mayLowerLimits } from '../../explain/sizing/gate.ts';
 import { injectorOf } from '../../explain/sizing/injected-containers.ts';
-import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
+import { ordinaryEntry, type PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { startDoubt } from '../../explain/sizing/start-check.ts';
 import { isPatchable } from '../../explain/sizing/workload-patch.ts';
 import { unknownOwnerOf } from '../../rank/cluster/names/pod-names.ts';
@@ -93,7 +93,8 @@ export function heldCutFlag(
   offer: Offer | undefined,
 ): string | undefined {
   const { recommendation, requestBytes = 0 } = review;
-  const isOpen = entry.status === 'needs_decision' || entry.status === 'set_elsewhere';
+  const { status } = entry.heldCut ? ordinaryEntry(entry) : entry;
+  const isOpen = status === 'needs_decision' || status === 'set_elsewhere';
   const isCut = (recommendation.requestBytes ?? Infinity) < requestBytes;
   if (!isOpen || !isCut || entry.isRefused || entry.requestBytes !== undefined) return undefined;
   return offer?.flag ?? uncheckedLimitFlag(review);

@@ -48,14 +48,17 @@ const plannedReviews = new WeakMap<Review['workloads'], Review[]>();
 
 /** The plan is computed once for each review. Views copy a review to add their own facts, and those copies share its plan. */
 export function planOf(review: Review): Plan {
-  return valueAt(plans, review, () => {
-    const planned = valueAt(plannedReviews, review.all ?? review.workloads, () => []);
-    const original = planned.find((other) => haveSamePlan(other, review));
-    if (original !== undefined) return planOf(original);
-    const plan = finishAtOnce(planInSteps(review));
-    planned.push(review);
-    return plan;
-  });
+  return plans.get(review) ?? finishAtOnce(planOnce(review));
+}
+
+/** Like `planOf`, but in steps. */
+export function* planOnce(review: Review): Steps<Plan> {
+  const planned = valueAt(plannedReviews, review.all ?? review.workloads, () => []);
+  const original = planned.find((other) => haveSamePlan(other, review));
+  const plan = (original && plans.get(original)) ?? (yield* planInSteps(review));
+  if (original === undefined) planned.push(review);
+  plans.set(review, plan);
+  return plan;
 }
 
 function haveSamePlan(a: SettledReview, b: SettledReview): boolean {

@@ -27,12 +27,12 @@ import type { PoolSnapshot } from '../placement/pool-model.ts';
 import type { WorkloadWithPods } from './excess.ts';
 import type { Finding, NodeMemory } from './findings.ts';
 import { clusterFindings, findAll, isWhole, memoryOfNode, nodeFindings, sumMemory } from './findings.ts';
-import { type PatchReach, patchReachLookup } from './patch-reach.ts';
+import { patchReachLookup } from './patch-reach.ts';
+import { unprovenCutsOf } from './unproven-cuts.ts';
 import { amountsOf } from './workload-amounts.ts';
 import { isDanger, needsByNodeSize, workloadFindings } from './workload-findings.ts';
-import type { SizedWorkload } from './workload-sizing.ts';
+import type { WorkloadReview } from './workload-review.ts';
 import {
-  type Alternative,
   alternativesOf,
   type ReviewFacts,
   type SizingSettings,
@@ -41,16 +41,7 @@ import {
 } from './workload-sizing.ts';
 import { withException } from './workload-summary.ts';
 
-export interface WorkloadReview extends SizedWorkload {
-  readonly findings: readonly Finding<keyof typeof workloadFindings>[];
-  readonly isInDanger: boolean;
-  readonly smallestNodeBytes?: number;
-  readonly alternatives?: readonly Alternative[];
-  readonly withRaisedLimits?: SizedWorkload | undefined;
-  readonly reach: PatchReach;
-  /** True for a StatefulSet that is known to have no persistent volume, like the default Prometheus of kube-prometheus-stack. */
-  readonly lacksClaim?: boolean;
-}
+export type { WorkloadReview };
 
 export interface NodeReview extends NodeMemory {
   readonly cluster: string | undefined;
@@ -107,7 +98,14 @@ export interface Review {
 
 type ReviewedSnapshot = Pick<
   Snapshot,
-  'nodes' | 'workloads' | 'priorities' | 'problems' | 'exceptions' | 'dataSeconds' | 'namesakes'
+  | 'nodes'
+  | 'workloads'
+  | 'priorities'
+  | 'problems'
+  | 'exceptions'
+  | 'dataSeconds'
+  | 'namesakes'
+  | 'lookBackSeconds'
 > &
   PoolSnapshot;
 
@@ -206,9 +204,13 @@ export function* reviewInSteps(
   const estimate = isEstimated ? estimateNodes(nodes, reviewed, facts) : undefined;
   return {
     source: facts.source,
-    workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) =>
-      extend(one, { reach: reachOf(one), lacksClaim: lacksClaim(one, snapshot) }),
-    ),
+    workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) => {
+      const review = extend(one, { reach: reachOf(one), lacksClaim: lacksClaim(one, snapshot) });
+      return Object.assign(
+        review,
+        unprovenCutsOf(review, facts, settings, 1000 * (snapshot.lookBackSeconds ?? 0)),
+      );
+    }),
     rankedNodes: nodes,
     pools: snapshot,
     namesakes: snapshot.namesakes,

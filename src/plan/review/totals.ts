@@ -49,6 +49,11 @@ export function withPlan(totals: Totals, plan: PlanTotals | undefined): Totals {
   return { ...totals, freedBytes: plan.freedBytes, addedBytes: plan.addedBytes };
 }
 
+/** Like `withPlan`, but with the amounts of the patches for shared manifests, which are those that users get. */
+export function withPatches(totals: Totals, plan: PlanTotals | undefined): Totals {
+  return withPlan(totals, plan && { ...plan, ...plan.shared });
+}
+
 export function aboveLimitText(workloads: number): string {
   return `The recommended request is above the memory limit in ${count(workloads, 'workload')}: raise the limit too.`;
 }

@@ -30,7 +30,7 @@ export function shortLookBack(storedDays: number, lookBackMs: number): Finding[]
       severity: 'note',
       subject: 'look_back',
       message: `the store has ${stored} of data. Lower requests and offers of nodes can cover no more than that, so they may miss a rarer peak, as at the end of a month.`,
-      remedy: `keep ${count(days, 'day')} of data, in Prometheus with --storage.tsdb.retention.time=${days}d`,
+      remedy: `raise the store's retention to keep ${count(days, 'day')} of data`,
     },
   ];
 }

@@ -2,17 +2,21 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
+import { sortBy } from '../../base/foundation/sort.ts';
 import { capitalized, count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { hoursText, shortHistoryHours } from '../../explain/advice/words/ratio-wording.ts';
 import { spanText } from '../../explain/dangers/wording.ts';
 import { isForMemory } from '../../explain/incidents/evictions.ts';
 import { containerShareNote } from '../../explain/sizing/container-text.ts';
 import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
+import { briefHeldText, heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import {
   advisedChange,
   advisedTotalBytes,
   busierNote,
+  isOnlyQuestion,
+  ordinaryEntry,
   type PlanEntry,
   type PlanStatus,
   planStatuses,
@@ -27,11 +31,14 @@ import { entryOf, planOf } from '../../plan/review/plan.ts';
 import { correctionNotes, failedRunNotes } from '../../plan/review/plan-notes.ts';
 import { downtimeText, type RolloutNeeds } from '../../plan/review/plan-room.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
+import { savingTable } from '../../plan/review/saving-table.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import { isGroup } from '../../rank/cluster/names/role.ts';
+import type { SavingReason } from '../../rank/cluster/workloads/savings.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
+import { savingRowsIn } from './scope.ts';
 import { shortNameOf } from './text.ts';
 import { ownEvictions, workloadOf } from './window-events.ts';
 
@@ -62,6 +69,7 @@ const groupIds: readonly GroupId[] = [
 ];
 
 const maxPerDirection = 5;
+const minRaises = 3;
 const maxQuestions = 3;
 /** Changes that are held back get rows only in a list that is shorter than this, because their reasons are long. */
 const shortListRows = 8;
@@ -79,16 +87,28 @@ export function changeGroups(report: Report, { isWhole = false } = {}): readonly
   // Only its owner can judge a rare peak or a large raise, so the list asks about them.
   const rare = held.filter(({ review }) => review.rarePeak).slice(0, maxQuestions);
   const large = held.filter(({ review }) => review.largeRaise).slice(0, maxQuestions);
-  const applicable = [
-    ...(groups.get('raise') ?? []).slice(0, maxPerDirection - large.length),
-    ...(groups.get('lower') ?? []).slice(0, maxPerDirection),
-  ];
+  const earlier = sortBy(
+    changes.filter(({ entry }) => entry.heldCut),
+    ({ entry }) => entry.heldCut?.freedBytes,
+    { isDescending: true },
+  );
+  const asked = earlier.filter(({ entry }) => isOnlyQuestion(entry)).slice(0, 1);
+  const raises = (groups.get('raise') ?? []).slice(0, maxPerDirection - large.length);
+  const cuts = (groups.get('lower') ?? []).slice(0, maxPerDirection);
+  // In a long list, the table of savings takes the place of rows, first of the cuts that it sums up.
+  const spared = raises.length + cuts.length < shortListRows ? 0 : tableLinesOf(report) + asked.length;
+  const cutRows = Math.max(1, cuts.length - spared);
+  const raiseRows = Math.max(minRaises, raises.length - (spared - (cuts.length - cutRows)));
+  const applicable = [...raises.slice(0, raiseRows), ...cuts.slice(0, cutRows)];
   const shown = new Set([
     ...rare,
     ...large,
     ...(isWhole ? changes : applicable),
     ...withoutRoom,
-    ...held.slice(0, Math.max(0, shortListRows - applicable.length)),
+    ...asked,
+    ...held
+      .filter(({ entry }) => !isOnlyQuestion(entry))
+      .slice(0, Math.max(0, shortListRows - raises.length - cuts.length)),
   ]);
   return groupIds.flatMap((id) => {
     const members = groups.get(id);
@@ -100,6 +120,13 @@ export function changeGroups(report: Report, { isWhole = false } = {}): readonly
       hidden: members.filter((change) => !shown.has(change)),
     };
   });
+}
+
+/** The lines that the table of savings adds to a screen. A row with a flag or an earlier peak stands for a note. */
+function tableLinesOf(report: Report): number {
+  const rows = savingRowsIn(report);
+  const noted: readonly SavingReason[] = ['equal_limit', 'guaranteed', 'earlier_peak'];
+  return savingTable(rows) ? 1 + rows.filter(({ reason }) => !noted.includes(reason)).length : 0;
 }
 
 /** An add-on that the provider sizes, and that is neither evicted nor killed, is listed only if the user selects it. */
@@ -181,10 +208,20 @@ export function inWindow({ windowSeconds, dataSeconds }: Report): string {
   return windowSeconds === undefined ? '' : ` in ${spanText(1000 * (dataSeconds ?? windowSeconds))}`;
 }
 
-/** Says why the change is made or held back, and what else it takes. */
-export function reasonText(change: Change, report: Report): string {
-  const [own, busier] = [ownReasonText(change, report), busierNote(change.entry)];
-  return busier ? `${own.replace(/\.$/, '')}; ${busier}` : own;
+/**
+ * Says why the change is made or held back, and what else it takes.
+ * @param isBrief is true in a shortened list, which leaves the answer to a question to the whole one.
+ */
+export function reasonText(change: Change, report: Report, isBrief = false): string {
+  const { entry } = change;
+  const question = isBrief ? '' : heldCutSentences(entry).join(' ');
+  if (entry.heldCut && isOnlyQuestion(entry)) return question || briefHeldText(entry.heldCut);
+  const [own, busier] = [
+    ownReasonText(entry.heldCut ? { ...change, entry: ordinaryEntry(entry) } : change, report),
+    busierNote(entry),
+  ];
+  const reason = busier ? `${own.replace(/\.$/, '')}; ${busier}` : own;
+  return question ? `${reason}. ${question}` : reason;
 }
 
 /** The same without other clusters. */

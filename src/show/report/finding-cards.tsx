@@ -116,7 +116,7 @@ function NodeBar({ node }: { readonly node: NodeReview }): JSX.Element {
 }
 
 function WorkloadChart({
-  workload: { requestBytes, hourly, hours },
+  workload: { requestBytes, hourly, hours, heldCut },
   evaluatedAtMs,
 }: {
   readonly workload: WorkloadReview;
@@ -128,6 +128,7 @@ function WorkloadChart({
   return (
     <PeakChart
       requestBytes={requestBytes ?? null}
+      earlierBytes={heldCut?.lookBack.peakBytes}
       hours={hours.map((bytes, index) => ({
         endsAt: new Date(endMs - (hours.length - 1 - index) * hourMs).toISOString(),
         peakBytes: Number.isNaN(bytes) ? null : bytes,

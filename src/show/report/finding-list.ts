@@ -3,14 +3,18 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count } from '../../base/foundation/words.ts';
 import { findingName } from '../../explain/sizing/growth-text.ts';
+import { heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import { busierSentence, ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
+import type { Finding } from '../../plan/review/findings.ts';
+import { flaggedCutOf } from '../../plan/review/flagged-cut.ts';
 import { entryOf } from '../../plan/review/plan.ts';
-import { nameOf } from '../../plan/review/review.ts';
+import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
 import { questionAbout } from '../../plan/review/workload-sizing.ts';
 import { changeGroups, inWindow, ownReasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
+import { askedWorkloads } from './first-page.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
 import { remedyText, type Subject, subjectsOf } from './text.ts';
@@ -37,21 +41,57 @@ export const noChangeText = 'No finding calls for a change.';
 /** `--top` shortens only the list of the other subjects. */
 export function findingList(report: Report): FindingList {
   const all = subjectsOf(report, report.matching);
+  const asked = askedWorkloads(report);
   const first = leadingChanges(report).flatMap(({ subject: name, evictions, reason }) => {
     const subject = all.find((candidate) => candidate.name === name);
     const evicted =
       evictions > 0 ? [{ title: 'Evicted', text: `${count(evictions, 'pod')}${inWindow(report)}.` }] : [];
     if (subject === undefined) return [];
-    const statements = [...evicted, ...statementsOn(subject, report)];
+    const statements = [
+      ...evicted,
+      ...statementsOn(subject, report, subject.workload && asked.has(subject.workload)),
+    ];
     const isExplained = subject.findings.some((finding) => isDanger(finding) || isWaste(finding));
     return { ...subject, statements: reason && !isExplained ? [reason, ...statements] : statements };
   });
   const others = subjectsOf(report)
-    .filter((subject) => !first.some(({ name }) => name === subject.name))
+    .filter(
+      ({ name, workload }) => !first.some((one) => one.name === name) && !(workload && asked.has(workload)),
+    )
+    .map((subject) => ({
+      ...subject,
+      findings: subject.findings.filter((one) => isNews(one, subject, report)),
+    }))
+    .filter(
+      ({ findings, workload }) => findings.length > 0 || !workload || !isInSavingTable(workload, report),
+    )
     .map((subject) => ({ ...subject, statements: statementsOn(subject, report) }))
     .filter(({ statements }) => statements.length > 0);
   return { first, others: sortBy(others, ({ findings }) => sortBy(findings.map(urgencyOf), Number)[0]) };
 }
+
+/** These findings say no more than the row of their change. */
+export const saidByRow: ReadonlySet<string> = new Set(['no_request', 'under_requested', 'over_requested']);
+
+/** A finding is left out if the table of workloads shows it, or if it is about an order of eviction on nodes with ample room. */
+function isNews({ id }: Finding, { workload }: Subject, report: Report): boolean {
+  if (workload === undefined || report.filters?.findings.includes(id)) return true;
+  if (saidByRow.has(id)) return entryOf(workload, report) === undefined;
+  const { evictedAfterBytes = 0, smallestNodeBytes = Infinity } = workload;
+  return id !== 'guaranteed_low_priority' || evictedAfterBytes < ampleShare * smallestNodeBytes;
+}
+
+/** Whether that table has all that is left to say: the flag that frees its memory. */
+function isInSavingTable(workload: WorkloadReview, report: Report): boolean {
+  return (
+    flaggedCutOf(workload, report) !== undefined &&
+    !workload.heldCut &&
+    !entryOf(workload, report)?.busierCluster
+  );
+}
+
+/** A node has ample room if its pods can use this share of it more before the workload is evicted. */
+const ampleShare = 0.25;
 
 interface LeadingChange {
   readonly subject: string;
@@ -86,7 +126,11 @@ function leadingChanges(report: Report): readonly LeadingChange[] {
 }
 
 /** Returns the subject's findings, and then the plan's note, unless a finding says the same. */
-function statementsOn({ findings, workload }: Subject, report: Report): readonly Statement[] {
+function statementsOn(
+  { findings, workload }: Subject,
+  report: Report,
+  isAsked = false,
+): readonly Statement[] {
   const planned = workload && entryOf(workload, report);
   const entry = planned && ordinaryEntry(planned);
   const found = sortBy(findings, urgencyOf).map((finding) => {
@@ -100,6 +144,8 @@ function statementsOn({ findings, workload }: Subject, report: Report): readonly
   if (cache) found.push({ title: 'Cache', text: cache });
   const busier = busierSentence(entry);
   if (busier) found.push({ title: 'Busier cluster', text: busier });
+  if (entry?.heldCut && !isAsked)
+    found.push({ title: 'Earlier peak', text: heldCutSentences(entry).join(' ') });
   if (entry?.note === undefined) return found;
   const { note, killFix } = entry;
   const said = (workload?.largeRaise && questionAbout(workload)?.step) || note;

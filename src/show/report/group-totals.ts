@@ -5,7 +5,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { PlanTotals } from '../../plan/review/plan-totals.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
-import { type Totals, totalsOf, withPlan } from '../../plan/review/totals.ts';
+import { type Totals, totalsOf, withPatches } from '../../plan/review/totals.ts';
 import { amountsOf } from '../../plan/review/workload-amounts.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -128,7 +128,7 @@ interface GroupTable {
 }
 
 function asPlanned(row: GroupTotals): GroupTotals {
-  return { ...row, ...withPlan(row, row.plan ?? undefined), costs: row.plan?.costs ?? row.costs };
+  return { ...row, ...withPatches(row, row.plan ?? undefined), costs: row.plan?.costs ?? row.costs };
 }
 
 /** Undefined for a single group, whose totals are those of the report. */

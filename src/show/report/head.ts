@@ -9,8 +9,8 @@ import { aboveLimitText, type Totals } from '../../plan/review/totals.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
 import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
 import { earlierWeeksRemark } from './earlier-weeks.ts';
-import { fleetTotalText, isFleetReport } from './fleet-total.ts';
-import { limitFlagTexts } from './limit-flags.ts';
+import { fleetTotalText } from './fleet-total.ts';
+import { raiseLimitsText } from './limit-flags.ts';
 import { headlineOf } from './plan-section.ts';
 import { costAside, moneyText, type Price } from './price.ts';
 import type { Report, Section } from './report.ts';
@@ -21,12 +21,11 @@ import { tradeOffLines } from './trade-off.ts';
 import { trendLines } from './trend.ts';
 import { uncheckedNote } from './unchecked.ts';
 import { unsizedJobRemarks } from './unsized-jobs.ts';
-import { windowSection } from './window-events.ts';
 
 interface ReviewHead {
   /** Only for several clusters. */
   readonly fleetTotal: string | undefined;
-  /** What the plan frees and adds. For one cluster, also what flags would add to it. */
+  /** What the plan frees and adds. */
   readonly gain: string;
   /** What is requested now. */
   readonly state: readonly string[];
@@ -41,13 +40,12 @@ export function reviewHead(report: Report): ReviewHead {
   const totals = reviewTotals(report);
   const sections = [
     { title: 'Above a quota or LimitRange', lines: boundsExceededByReview(report) },
-    windowSection(report),
     { title: 'Who is evicted in a shortage', lines: tradeOff ? tradeOffLines(tradeOff) : [] },
     trendSection(report),
   ];
   return {
     fleetTotal: fleetTotalText(report),
-    gain: [headlineOf(report), ...(isFleetReport(report) ? [] : limitFlagTexts(report))].join(' '),
+    gain: headlineOf(report),
     state: sentences(
       requestedText(totals, price),
       // The pools say what fills their nodes. Otherwise it matters only for a price.
@@ -84,9 +82,9 @@ export function reviewNotes(report: Report): readonly string[] {
   const [freed, added] = [totalText(shown.freedBytes ?? 0), totalText(shown.addedBytes ?? 0)];
   const low = matching.filter(({ confidence }) => confidence === 'low').length;
   return sentences(
-    ...(isFleetReport(report) ? limitFlagTexts(report) : []),
+    raiseLimitsText(report),
     ...limitNotes(report),
-    earlierWeeksRemark(report, 10),
+    earlierWeeksRemark(report),
     ...unsizedJobRemarks(report),
     uncheckedNote(report, matching),
     workloads.length < matching.length &&

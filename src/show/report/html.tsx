@@ -3,18 +3,21 @@
 import { renderToString } from 'preact-render-to-string';
 import { printableLine } from '../../base/foundation/text.ts';
 import { count } from '../../base/foundation/words.ts';
+import { withPatches } from '../../plan/review/totals.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
+import { Savings } from '../web/parts/savings.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
 import { Teams } from '../web/parts/teams.tsx';
 import styles from '../web/styles/report.css?inline';
 import { FirstFindings, OtherFindings } from './finding-cards.tsx';
 import { findingList } from './finding-list.ts';
+import { decisionSection, riskSection, savingsTitle } from './first-page.ts';
 import { groupTable } from './group-totals.ts';
 import { reviewHead, reviewNotes } from './head.ts';
 import { periodText, reviewTitle } from './heading.ts';
 import { openingCapacity, type Report, type Section } from './report.ts';
-import { plannedTotals, shownTotals } from './scope.ts';
+import { plannedTotals, reviewTotals, savingRowsIn } from './scope.ts';
 import { columnsOf, type Column as TextColumn } from './text.ts';
 
 export function reviewHtml(review: Report, evaluatedAtMs: number): string {
@@ -41,6 +44,7 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
   const { fleetTotal, gain, state, gaps, sections } = reviewHead(review);
   const groups = groupTable(review);
   const { first, others } = findingList(review);
+  const plan = plannedTotals(review);
   const notes = reviewNotes(review);
   return (
     <main>
@@ -57,10 +61,14 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
         </p>
       )}
       <Pools clusters={openingCapacity(review)} />
+      <h2>{savingsTitle}</h2>
       <p>
         <strong>{gain}</strong>
       </p>
-      <TotalFigures totals={shownTotals(review)} isPlan={plannedTotals(review) !== undefined} />
+      <TotalFigures totals={withPatches(reviewTotals(review), plan)} isPlan={plan !== undefined} />
+      <Savings rows={savingRowsIn(review)} />
+      <SectionCard section={riskSection(review)} />
+      {plan && <SectionCard section={decisionSection(review)} />}
       <FirstFindings first={first} report={review} evaluatedAtMs={evaluatedAtMs} />
       {groups !== undefined && <Teams title={groups.title} columns={groups.columns} rows={groups.rows} />}
       <details>

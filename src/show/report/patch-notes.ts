@@ -79,11 +79,14 @@ export function notesOf(change: ReviewPatch, needs: RolloutNeeds | undefined): r
       title,
       'its containers are unknown or differ between its pods, or it has pod-level resources: set it by hand, or use --kubernetes.pod-specs=true',
     ];
-  const [only] = own;
-  const isInTitle =
-    change.patch && review.containers.length === 1 && only && !only.isLimitHeld && limitChangeOf(only) === 0;
-  const details = changeNotes(isInTitle ? { ...change, own: [] } : change);
+  const details = changeNotes(isInTitle(change) ? { ...change, own: [] } : change);
   return sentences(title, ...details, needs?.raiseNames && withRaisesNote(needs.raiseNames), place);
+}
+
+/** Whether the pod's two amounts say all about its containers. */
+export function isInTitle({ patch, review, own: [only] }: ReviewPatch): boolean {
+  if (patch === undefined || only === undefined) return false;
+  return review.containers.length === 1 && !only.isLimitHeld && limitChangeOf(only) === 0;
 }
 
 export function changeNotes({ review, newRequestBytes, own, injected }: ReviewPatch): readonly string[] {

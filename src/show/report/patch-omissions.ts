@@ -4,6 +4,7 @@ import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { podNames } from '../../explain/advice/planner/trial.ts';
+import { heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import { freedWith } from '../../plan/review/flagged-cut.ts';
 import { keptLimitText } from '../../plan/review/kill-findings.ts';
@@ -74,11 +75,18 @@ export function cautionNotes(
       `Risk: this lowers the limits of ${namesOf(risky)}. To keep these limits and their requests, use --raise-limits instead of --limits.`,
     leaks.length > 0 &&
       `Left out, because they keep growing, and a higher request saves no pod or evicts others (see --include-leaks): ${namesOf(leaks)}.`,
+    ...heldCutNotes(review),
     ...unsizedJobRemarks(review),
     ...exceptionNotes(review.workloads, review),
     uncheckedNote(review),
     ...review.gaps.map((gap) => `Incomplete: ${gap}`),
     small > 0 && `Left out: ${count(small, 'change')} too small to be worth a restart (see --include-small).`,
+  );
+}
+
+function heldCutNotes({ workloads }: ScopedReview): readonly string[] {
+  return workloads.flatMap((one) =>
+    one.heldCut ? `An earlier peak holds ${nameOf(one)} back. ${heldCutSentences(one).join(' ')}` : [],
   );
 }
 

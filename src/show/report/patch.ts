@@ -59,7 +59,7 @@ export function patchSections(
       set.large.length +
       plan.held.length +
       set.offers.length >
-    0;
+      0 || plan.chosen.workloads.some(({ heldCut }) => heldCut);
   if (changed.length === 0)
     return { head: isWithheld ? notes : [...notes, 'Nothing to change.'], sections: [] };
   const namesakes = namesakesIn(plan);

@@ -2,6 +2,8 @@ import { enumerate } from '../../base/foundation/words.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { type PlanTotals, planTotalsOf } from '../../plan/review/plan-totals.ts';
+import { type SavingRow, savingRowsOf } from '../../plan/review/saving-table.ts';
+import { type Gains, gainsOf } from '../../plan/review/savings.ts';
 import { type Totals, totalsOf, withPlan } from '../../plan/review/totals.ts';
 import { amountsOf } from '../../plan/review/workload-amounts.ts';
 
@@ -27,7 +29,15 @@ export function plannedTotals(
   workloads = review.matching ?? review.workloads,
 ): PlanTotals | undefined {
   if (review.source === 'snapshot') return undefined;
-  return planTotalsOf(workloads.flatMap((one) => entryOf(one, review) ?? []));
+  const gains = gainsOf(review);
+  return planTotalsOf(workloads.map((one) => ({ ...gains.get(one), entry: entryOf(one, review) })));
+}
+
+/** Where the unused memory is. A snapshot has no plan, and so no rows. */
+export function savingRowsIn(review: ScopedReview, given?: Gains): readonly SavingRow[] {
+  if (review.source === 'snapshot') return [];
+  const gains = given ?? gainsOf(review);
+  return savingRowsOf((review.matching ?? review.workloads).flatMap((one) => gains.get(one)?.saving ?? []));
 }
 
 /** Returns the totals that views show. If there is a plan, the freed and added memory are those of its patches. */

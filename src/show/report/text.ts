@@ -11,6 +11,7 @@ import {
   advisedChange,
   advisedTotalBytes,
   heldRequestText,
+  isOnlyQuestion,
   keepsRequest,
   statusName,
 } from '../../explain/sizing/plan-entry.ts';
@@ -106,6 +107,8 @@ function adviceColumn(review: ScopedReview): Column<WorkloadReview> {
       return `${mebibytes(entry.killFix.requestBytes)}${isShort ? '' : ' and a higher limit'}`;
     if (requestBytes === undefined)
       return isShort && review.source !== 'snapshot' ? 'none' : recommendationText(workload);
+    if (entry?.heldCut && isOnlyQuestion(entry))
+      return `keep, or ${formatMebibytes(entry.heldCut.requestBytes)}`;
     if (entry && keepsRequest(entry))
       return heldRequestText(entry.status, workload.requestBytes ?? 0, requestBytes);
     if (entry?.containers) return mebibytes(advisedTotalBytes(entry));

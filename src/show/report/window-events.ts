@@ -164,7 +164,8 @@ function mostFirst(all: readonly Counted[]): readonly Counted[] {
 
 const maxNames = 2;
 
-export function windowSection(report: Report): Section {
+/** @param lead starts the title, and the period ends it. */
+export function windowSection(report: Report, lead = 'What went wrong in'): Section {
   const { seconds, evictions, oomKills, nodesAtThreshold } = windowEventsOf(report);
   const amount = ({ count: found, isLowerBound }: Tally, unknown: string): string =>
     found === null ? unknown : found === 0 ? 'none' : `${isLowerBound ? 'at least ' : ''}${found}`;
@@ -193,7 +194,7 @@ export function windowSection(report: Report): Section {
   const isKernelOnly = onlyKernelKills(ownNodes(report));
   const whose = report.filters === undefined ? 'Nodes' : 'Nodes of these pods';
   return {
-    title: `What went wrong in ${seconds === null ? 'the window' : `the last ${spanText(report.dataSeconds ?? seconds)}`}`,
+    title: `${lead} ${seconds === null ? 'the window' : `the last ${spanText(report.dataSeconds ?? seconds)}`}`,
     lines: sentences(
       dataDaysText(report.matching ?? report.workloads, report.dataSeconds),
       sentences(

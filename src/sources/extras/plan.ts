@@ -7,7 +7,7 @@ import type { History } from '../../explain/sizing/history.ts';
 import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { buildFacts } from '../../plan/review/facts.ts';
-import { keysOf, type Plan, planEntries, planInSteps } from '../../plan/review/plan.ts';
+import { keysOf, type Plan, planEntries, planOnce } from '../../plan/review/plan.ts';
 import {
   canRaiseNearLimit,
   heldCutFlag,
@@ -15,7 +15,9 @@ import {
   reachNotes,
 } from '../../plan/review/plan-notes.ts';
 import { type Review, reviewInSteps } from '../../plan/review/review.ts';
+import { gainsInSteps } from '../../plan/review/savings.ts';
 import { sizingSettings } from '../../plan/review/sizing-settings.ts';
+import type { Gain } from '../../rank/cluster/workloads/savings.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -35,8 +37,9 @@ import { todaysRequests } from './todays-requests.ts';
 
 /** A plan, and what it was made from. */
 interface MadePlan {
-  /** Both maps are keyed by `workloadKeyText`. */
+  /** These maps are keyed by `workloadKeyText`. */
   readonly entries: ReadonlyMap<string, PlanEntry>;
+  readonly gains: ReadonlyMap<string, Gain>;
   readonly workloadFingerprints: ReadonlyMap<string, string>;
   readonly policies: Policies | undefined;
   readonly clusterFingerprint: string;
@@ -92,12 +95,15 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
       return finishInBackground(reviewInSteps(snapshot, facts, sizingSettings(snapshot)));
     });
     // The rehearsal can take long, so it runs after the ledger has been released.
-    const entries = servedEntries(await finishInBackground(planInSteps(narrow(review))));
+    const narrowed = narrow(review);
+    const entries = servedEntries(await finishInBackground(planOnce(narrowed)));
+    const gains = await finishInBackground(gainsInSteps(narrowed));
     const workloadFingerprints = new Map(
       snapshot.workloads.map((sized) => [workloadKeyText(sized.workload), workloadFingerprint(sized)]),
     );
     return {
       entries,
+      gains: new Map([...gains].map(([{ workload }, gain]) => [workloadKeyText(workload), gain])),
       workloadFingerprints,
       policies: queried,
       clusterFingerprint: clusterFingerprint(snapshot),
@@ -146,7 +152,9 @@ export function servedEntries(made: Plan): ReadonlyMap<string, PlanEntry> {
 /** Adds the plan to a snapshot, without the entries of workloads that have changed since it was made. */
 function withPlan(snapshot: Snapshot, made: MadePlan): Snapshot {
   const unplanned = changedSince(made, snapshot);
-  return { ...snapshot, unplanned, plan: new Map([...made.entries].filter(([key]) => !unplanned.has(key))) };
+  const current = <Value>(all: ReadonlyMap<string, Value>): ReadonlyMap<string, Value> =>
+    new Map([...all].filter(([key]) => !unplanned.has(key)));
+  return { ...snapshot, unplanned, plan: current(made.entries), gains: current(made.gains) };
 }
 
 function clusterFingerprint({ nodes, poolTraits, poolWeek: week, constraints }: Snapshot): string {

@@ -32,6 +32,7 @@ interface ApiAnswers {
   /** They are in the order of the web UI's list. */
   readonly pods: PodList['pods'];
   readonly pools: PoolList['capacity'];
+  readonly plan: PoolList['plan'];
   readonly kills: KillList['kills'];
   /** The key is the workload's name with its namespace. */
   readonly advice: ReadonlyMap<string, WorkloadList['advice']>;
@@ -113,6 +114,7 @@ async function askApi(
     ),
     pods: (await get<PodList>('pods?sort=danger')).pods,
     pools: (await get<PoolList>('pools')).capacity,
+    plan: (await get<PoolList>('pools')).plan,
     kills: (await get<KillList>('kills?since=7d')).kills,
     advice,
   };

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { reviewStep } from '../../../src/explain/advice/remedies/review-step.ts';
 import { findOffers } from '../../../src/plan/review/offers.ts';
 import { entryOf, planEntries, planOf } from '../../../src/plan/review/plan.ts';
+import { savingTable } from '../../../src/plan/review/saving-table.ts';
 import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../src/rank/ranking/workload-size.ts';
@@ -15,8 +16,8 @@ import {
   workloadFigures,
   workloadListOf,
 } from '../../../src/show/answers/workloads/workloads.ts';
-import { limitFlagTexts } from '../../../src/show/report/limit-flags.ts';
 import { reviewPatches } from '../../../src/show/report/patch.ts';
+import { savingRowsIn } from '../../../src/show/report/scope.ts';
 import { renderSnapshot } from '../../../src/show/service/metrics/render.ts';
 import { workloadColumns } from '../../../src/show/web/pages/workload-columns.tsx';
 import { servedEntries } from '../../../src/sources/extras/plan.ts';
@@ -155,7 +156,9 @@ test('a run of six hours gets no cut, and the reason', () => {
 test("the patch's header and the report have one amount for a flag, without the kinds that get no patch", () => {
   const held = { request: 8192, limit: 8192, peak: 1000 };
   const { report } = samplePlan({ api: held, search: { ...held, kind: 'SearchCluster' } });
-  const [, amount] = /--keep-limits to free ([\d.]+ GiB)/.exec(limitFlagTexts(report).join(' ')) ?? [];
+  const amount = savingTable(savingRowsIn(report))?.rows.find(({ step }) =>
+    step.includes('--keep-limits'),
+  )?.amount;
   expect(reviewPatches(report)).toMatch(
     new RegExp(`--keep-limits frees ${amount}\\): shop/Deployment/api$`, 'm'),
   );

@@ -31,12 +31,12 @@ const crowded = reportOf({
 });
 
 describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
-  test('lists five raises and five reductions, and sums up the rest', () => {
+  test('lists five raises, and sums up the reductions that the table of savings replaces', () => {
     const screen = screenOf(crowded, columns);
-    expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4 high3 pinned');
+    expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4');
     expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
     expect(screen.replaceAll('\n', ' ')).toContain(
-      'Not shown: 2 raises, 2 reductions and shop/leaking, which keeps growing.  note     Lower requests cover the last 7 days. apply',
+      'Not shown: 2 raises, 4 reductions and shop/leaking, which keeps growing.  note     Lower requests cover the last 7 days. apply',
     );
   });
 
@@ -61,10 +61,8 @@ describe('the list of changes', () => {
       /^Lower\n {2}shop\/jvm +16384Mi +→ 1610Mi +9% +frees 14\.4Gi with --keep-limits$/m,
     );
     expect(screen).toMatch(/^Change 10 of 11 workloads\. That frees 1\.4Gi and adds \d+Mi\.$/m);
-    expect(screen).toMatch(
-      /COMMAND\n +Add --keep-limits to free another 14\.4Gi\. Those pods can then exceed/,
-    );
-    expect(htmlText(report)).toMatch(/That frees .* Add --keep-limits to free another 14\.4/);
+    expect(screen).toMatch(/14\.4Gi +1 workload +the request equals the limit +set review\.keep-limits/);
+    expect(htmlText(report)).toMatch(/That frees .* 14\.4.GiB 1 workload the request equals the limit/);
     expect(htmlText(report)).toMatch(
       /Change first .*jvm pod request 16384Mi → 1610Mi .*--keep-limits.* Details:/,
     );
@@ -225,11 +223,11 @@ describe.each(Object.entries(views))('%s', (_name, write) => {
 });
 
 test.each(Object.entries(reports))(
-  '%s names each workload with its findings, and in the table',
+  '%s names each workload in the table, and only the first changes and open decisions again',
   (_name, write) => {
     const text = write(crowded);
-    for (const { workload } of crowded.workloads)
-      expect(text.match(new RegExp(`/${workload.name}\\b`, 'g')), workload.name).toHaveLength(2);
+    const timesOf = (name: string) => text.match(new RegExp(`/${name}\\b`, 'g'))?.length;
+    expect(['low1', 'high1', 'pinned', 'high6', 'leaking'].map(timesOf)).toEqual([1, 1, 1, 2, 2]);
   },
 );
 

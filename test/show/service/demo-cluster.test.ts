@@ -108,6 +108,8 @@ describe('the service on the demo cluster', () => {
       metrics.workloadIdlePlanStatus.name,
       metrics.workloadPlanPending.name,
       metrics.workloadCutNote.name,
+      metrics.workloadSaving.name,
+      metrics.workloadEarlierPeak.name,
       // No request was raised, and no workload that is never evicted is over its request.
       metrics.workloadAdjustedPeakRatio.name,
       metrics.workloadLeakKills.name,

@@ -298,17 +298,11 @@ describe('a cluster with five weeks', () => {
   });
 
   test.each([
-    [
-      'billing/ledger',
-      `No change is planned for its request of 4096Mi, because it used 3400Mi on ${dateOf(19)}`,
-    ],
+    ['billing/ledger', `Decide whether billing/ledger should keep 4096Mi. It used 3400Mi on ${dateOf(19)}`],
     ['billing/invoices', `2240Mi covers its peak of 2000Mi on ${dateOf(30)}, the highest in 35 days`],
     ['shop/search', 'plus a margin of 15%, and covers 35 days'],
-    [
-      'review',
-      'Lower requests cover the last 35 days. An earlier peak decides the request of pods/full \\(4040Mi on',
-    ],
-    ['review -o markdown', `billing/ledger \\(3400Mi on ${dateOf(19)}\\)`],
+    ['review', 'Lower requests cover the last 35 days'],
+    ['review -o markdown', `billing/Deployment/ledger: It used 3400Mi on ${dateOf(19)}`],
     ['review --patch', `The amount covers 35 days, with a peak of 2000Mi on ${dateOf(30)}`],
   ])('%s says what the amount covers', async (line, want) => {
     expect(await run('month', line)).toMatch(new RegExp(want));

@@ -174,7 +174,8 @@ describe('the pools of the demo cluster', () => {
     const page = await pageWith('#/capacity', 'Can remove');
     const views = [
       await screen('review'),
-      await output('--output=markdown'),
+      // The page for a manager comes between the summary and the pools.
+      (await output('--output=markdown')).replace(/## What can be saved.*## Pools/s, ''),
       (await output('--output=html')).split('<body>')[1],
       await page.locator('main').textContent(),
     ];

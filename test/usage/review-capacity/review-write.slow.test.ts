@@ -96,9 +96,10 @@ it('edits the file, and prints the text of a pull request', async () => {
   const { stdout, stderr, status } = await write();
   expect({ status, text: text() }).toEqual({ status: 0, text: manifest.replace('256Mi', '536Mi') });
   expect(stdout).toMatch(/^# Raise the memory of 1 workload: add 280 MiB\n\n.* cover the peak of 1 workload/);
-  expect(stdout).toContain('## shop/Deployment/api: 256Mi → 536Mi per pod');
-  expect(stdout).toMatch(/Peak of 470Mi in \d+ hours of data, over its request in 100% of them/);
-  expect(stdout).toContain('Proven by rendering. Edited: api.yaml');
+  expect(stdout).toMatch(
+    /shop\/Deployment\/api \| 256Mi → 536Mi \| 470Mi \| 1 \| low: \d+ hours \| api\.yaml \|/,
+  );
+  expect(stdout).toContain('UTC. Proven by rendering.');
   expect(stdout).toContain(
     '## Not in this pull request\n\n- shop/Deployment/broker: not found in this repository. It peaks at 184% of its request.',
   );

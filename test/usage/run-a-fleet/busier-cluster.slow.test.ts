@@ -134,7 +134,7 @@ describe('the service', () => {
     expect(advice?.note).toContain(note);
     expect(advice?.yaml?.replaceAll('\n# ', ' ')).toContain(note);
     const [header, row] = (await service.get(`${api}&format=csv`)).body.split('\n');
-    expect(header).toMatch(/,busierCluster,busierClusterNote$/);
+    expect(header).toMatch(/,busierCluster,busierClusterNote,savingReason,/);
     expect(row).toContain(`,prod-eu,"The new amount is ${note}."`);
     expect((await service.get(`${api}&format=html`)).body).toContain(note);
     const cutInfo = async () =>
@@ -147,7 +147,9 @@ describe('the service', () => {
     const browser = await startBrowser();
     onTestFinished(() => browser.close());
     const { page } = await openPage(browser, `${service.url}/#/workloads`);
-    await page.getByText(/For a busier cluster, they reduce or leave out 1 cut that would free/).waitFor();
+    await page
+      .getByText(/The patches assume that clusters with the same amounts share one, so they free/)
+      .waitFor();
     await page.getByRole('table').getByText(reviewed).waitFor({ state: 'attached' });
     expect((await service.get('/api/v1/workloads?format=patch')).body).not.toContain('kind: Deployment');
   });

@@ -86,12 +86,8 @@ describe.skipIf(missing)(`review --write${missing}`, () => {
     const { prod = 0, staging = 0 } = await requests();
     expect([prod > 1400, staging > 200 && staging < 300]).toEqual([true, true]);
     expect(stdout).toMatch(/^\| overlays\/staging\/\S+ +\| staging +\|$/m);
-    expect(stdout.match(/^#+ .*/gm)?.slice(1)).toEqual([
-      '## Edited files',
-      '## shop/Deployment/api',
-      `### prod: 1024Mi → ${prod}Mi per pod`,
-      `### staging: 1024Mi → ${staging}Mi per pod`,
-    ]);
+    expect(stdout).toContain(`| shop/Deployment/api | prod | 1024Mi → ${prod}Mi |`);
+    expect(stdout).toContain(`| shop/Deployment/api | staging | 1024Mi → ${staging}Mi |`);
     expect(stdout).toContain('measured in prod and staging.');
   });
 

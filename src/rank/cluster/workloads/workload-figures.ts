@@ -1,6 +1,7 @@
 /** What a snapshot says about the size of a workload. `sizing/` computes it, and `ranking/` only carries it. */
 
 import type { KillProof } from '../../../base/kubelet/kill-cause.ts';
+import type { WorkloadKey } from '../pods/pod.ts';
 import type { MemoryScaling } from './memory-autoscalers.ts';
 
 /** A share of the peak (0.15 = 15%), or `auto`, which follows the swing of the workload's own usage. */
@@ -140,6 +141,8 @@ export interface LookBack {
   readonly isOfKill?: true | undefined;
   /** The hours in a row that came near the peak. Undefined if only the names of pods were read. */
   readonly peakHours?: number | undefined;
+  /** When those hours began. */
+  readonly peakStartMs?: number | undefined;
   /** Set if that was under another name of a cluster; '' = without a name. */
   readonly cluster?: string | undefined;
   /** The names of ended clusters whose usage counts, because the workload may have moved from there. */
@@ -285,6 +288,19 @@ export interface Namesake {
   readonly isKept?: boolean;
 }
 
+/** A cut that only an earlier peak holds back. */
+export interface HeldCut {
+  readonly workload: WorkloadKey;
+  readonly lookBack: LookBack;
+  /** When that peak stops counting. */
+  readonly endsAtMs: number;
+  /** The request of one pod with that peak, and without earlier peaks. */
+  readonly provenBytes: number;
+  readonly requestBytes: number;
+  /** The difference, for all its pods. */
+  readonly freedBytes: number;
+}
+
 export interface PlanEntry {
   readonly status: PlanStatus;
   /** What is left for a person to do or to know. Only a ready workload may have none. */
@@ -294,7 +310,9 @@ export interface PlanEntry {
    * the amount and that place.
    */
   readonly placeNote?: string | undefined;
-  /** After a rare peak, these are the status and note of the change for the ordinary days. */
+  /** A question for its owner. The note ends with it. */
+  readonly heldCut?: HeldCut;
+  /** After a rare peak, or with a held cut, these are the status and note without that question. */
   readonly ordinary?: Pick<PlanEntry, 'status' | 'note' | 'placeNote' | 'limitsByHand'>;
   /** The request of one pod with the patch, or undefined without a patch. */
   readonly requestBytes: number | undefined;

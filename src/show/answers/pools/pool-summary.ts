@@ -228,10 +228,12 @@ function removalLines({ pools, nodes }: ClusterCapacity, offer: string | undefin
 }
 
 function noOfferText(pools: readonly PoolCapacity[], hasFullPool: boolean): string | undefined {
-  const unknown = pools.filter(
-    (pool) => seemsRoomy(pool) && (!pool.removal || isEvidenceMissing(pool.removal.limit)),
-  );
-  if (unknown.length > 0) return `Whether nodes can be removed from ${namesOf(unknown)} is unknown.`;
+  const unknown = pools.filter(isOfferUnknown);
+  if (unknown.length > 0)
+    return sentences(
+      `Whether nodes can be removed from ${namesOf(unknown)} is unknown.`,
+      spareText(unknown),
+    ).join(' ');
   const idle = pools.filter(({ idleMinimum }) => idleMinimum);
   if (idle.length > 0) return `To run fewer nodes, check the minimum size of ${namesOf(idle)}.`;
   if (mostNodesScale(pools) || !(hasFullPool || pools.some(({ spareNodes }) => spareNodes))) return undefined;
@@ -240,6 +242,20 @@ function noOfferText(pools: readonly PoolCapacity[], hasFullPool: boolean): stri
   const keptFor = [...new Set(pools.flatMap(({ removal }) => removal?.keptFor ?? []))];
   const because = `, because each pod of ${enumerate(keptFor, maxNames)} may reach its workload's peak`;
   return `Keep ${keptNodesText(pools)}${undecided.length > 0 ? until : keptFor.length > 0 ? because : ''}.`;
+}
+
+/** The table of pools shows "?" for these. */
+function isOfferUnknown(pool: PoolCapacity): boolean {
+  const { removal, spareNodes = 0, plannedSpareNodes = 0 } = pool;
+  if (removal === undefined) return seemsRoomy(pool);
+  return isEvidenceMissing(removal.limit) && (seemsRoomy(pool) || spareNodes + plannedSpareNodes > 0);
+}
+
+function spareText(pools: readonly PoolCapacity[]): string | undefined {
+  const now = sumOver(pools, ({ spareNodes = 0 }) => spareNodes);
+  const later = sumOver(pools, ({ spareNodes = 0, plannedSpareNodes = spareNodes }) => plannedSpareNodes);
+  if (now + later === 0) return undefined;
+  return `Spare nodes: ${now}${later === now ? '' : ` now, and ${later} after the changes`}.`;
 }
 
 function keptNodesText(pools: readonly PoolCapacity[]): string {

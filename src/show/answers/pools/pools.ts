@@ -9,7 +9,7 @@ import {
   spareLimitKinds,
 } from '../../../rank/cluster/pools/pool-figures.ts';
 import { answerSchemas, bytes, bytesOrNull, cluster, sentences, time, type Unwritten } from '../schema.ts';
-import { planTotals } from '../workloads/plan.ts';
+import { planTotals, savingRows } from '../workloads/plan.ts';
 
 const capacity = z.object({
   nodes: z.int(),
@@ -153,7 +153,7 @@ export const poolList = z
       .optional()
       .describe('For several clusters: how many of all their nodes can be removed.'),
     plan: planTotals
-      .extend({ workloads: z.int().describe('All workloads with pods.') })
+      .extend({ workloads: z.int().describe('All workloads with pods.'), savings: savingRows })
       .nullable()
       .describe('What the patches of all workloads do. Null while the service has no plan.'),
   })

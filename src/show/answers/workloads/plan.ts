@@ -3,6 +3,12 @@
 import { z } from 'zod';
 import { totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { busierSentence, type PlanEntry, planStatusIds } from '../../../explain/sizing/plan-entry.ts';
+import { type PlanTotals, planTotalsOf } from '../../../plan/review/plan-totals.ts';
+import { savingReasonIds } from '../../../plan/review/saving-table.ts';
+import type { Gain } from '../../../rank/cluster/workloads/savings.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
+import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { bytesOrNull } from '../schema.ts';
 
 export const planRow = z.object({
@@ -42,4 +48,63 @@ export const planTotals = z.object({
   freedBytes: z.number(),
   addedBytes: z.number(),
   statuses: z.record(z.enum(planStatusIds), z.int()).describe('Workloads by status.'),
+  shared: z
+    .object({ freedBytes: z.number(), addedBytes: z.number() })
+    .optional()
+    .describe(
+      'What the downloaded patches do, which give clusters with the same amounts their highest need. Only if that differs.',
+    ),
 });
+
+export const savingRows = z
+  .array(
+    z.object({
+      reason: z.enum(savingReasonIds),
+      workloads: z.int(),
+      bytes: z.number().describe('What they would free if nothing were in the way.'),
+      readyBytes: z.number().describe('The part of it that the patches free.'),
+    }),
+  )
+  .describe('The workloads whose request can be lowered, by what is in the way. Each is in one row.');
+
+export const gainRow = z.object({
+  savingReason: z
+    .enum(savingReasonIds)
+    .optional()
+    .describe('What is in the way of a lower request, or `ready`.'),
+  savingBytes: z.number().optional().describe('What all its pods would free if nothing were in the way.'),
+  sharedChangeBytes: z
+    .number()
+    .optional()
+    .describe(
+      'Replaces `plannedChangeBytes` if clusters with the same amounts share a manifest. Only if that differs.',
+    ),
+  earlierPeakBytes: z
+    .number()
+    .optional()
+    .describe('The peak before the window that holds a lower request back.'),
+  unprovenRequestBytes: z.number().optional().describe('Of one pod without earlier peaks. No patch sets it.'),
+});
+
+export function gainFields(
+  { saving, sharedChangeBytes }: Gain = {},
+  { heldCut }: Pick<PlanEntry, 'heldCut'> = {},
+): z.infer<typeof gainRow> {
+  return {
+    ...(saving && { savingReason: saving.reason, savingBytes: saving.bytes }),
+    ...(sharedChangeBytes !== undefined && { sharedChangeBytes }),
+    ...(heldCut && {
+      earlierPeakBytes: heldCut.lookBack.peakBytes ?? 0,
+      unprovenRequestBytes: heldCut.requestBytes,
+    }),
+  };
+}
+
+/** The totals of the snapshot's plan for these workloads. */
+export function totalsInPlan(
+  { plan, gains }: Snapshot,
+  workloads: readonly WorkloadSummary[],
+): PlanTotals | undefined {
+  const keys = workloads.map(({ workload }) => workloadKeyText(workload));
+  return plan && planTotalsOf(keys.map((key) => ({ ...gains?.get(key), entry: plan.get(key) })));
+}

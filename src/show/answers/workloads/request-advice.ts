@@ -10,6 +10,7 @@ import { peakName } from '../../../explain/advice/words/peak-name.ts';
 import { spanText } from '../../../explain/dangers/wording.ts';
 import { containerChangesText, podTotalText } from '../../../explain/sizing/container-text.ts';
 import { killedNeedBytes } from '../../../explain/sizing/gate.ts';
+import { heldCutSentences } from '../../../explain/sizing/held-cut.ts';
 import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { coveredDaysText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
@@ -24,6 +25,7 @@ import {
   advisedChange,
   advisedTotalBytes,
   busierSentence,
+  isOnlyQuestion,
   noteSentence,
   ordinaryEntry,
   type PlanEntry,
@@ -73,14 +75,16 @@ export function requestAdviceOf(
   if (questionOnly !== undefined) return questionOnly;
   const advice = changeAdviceOf(summary, snapshot, name);
   const question = datedQuestion(summary, snapshot, evictedHours);
-  if (advice === undefined || question === undefined) return advice;
-  const notes = sentences(advice.note ?? undefined, questionText(question, question.stepAfterChange));
-  return { ...advice, note: notes.join(' ') };
+  const asked = question
+    ? [questionText(question, question.stepAfterChange)]
+    : heldCutSentences(snapshot.plan?.get(workloadKeyText(summary.workload)));
+  if (advice === undefined || asked.length === 0) return advice;
+  return { ...advice, note: sentences(advice.note ?? undefined, ...asked).join(' ') };
 }
 
 /**
- * Returns the advice if it is only a question for the workload's owner. The question is about a large raise, or about a rare peak
- * if the ordinary days need no change.
+ * Returns the advice if it is only a question for the workload's owner. The question is about a large raise, or about a rare or
+ * an earlier peak if the ordinary days need no change.
  */
 export function ownerQuestionOf(
   summary: WorkloadSummary,
@@ -89,7 +93,7 @@ export function ownerQuestionOf(
   evictedHours: readonly number[] = [],
 ): AdviceInWords | undefined {
   const question = datedQuestion(summary, snapshot, evictedHours);
-  if (question === undefined) return undefined;
+  if (question === undefined) return heldCutQuestion(summary, snapshot, name);
   const { largeRaise, isUnlimited } = question;
   if (!largeRaise && changeAdviceOf(summary, snapshot) !== undefined) return undefined;
   const request = summary.requestBytes ? formatMebibytes(summary.requestBytes) : 'no request';
@@ -108,6 +112,23 @@ export function ownerQuestionOf(
       command: undefined,
       others: undefined,
     },
+  };
+}
+
+function heldCutQuestion(
+  summary: WorkloadSummary,
+  snapshot: Snapshot,
+  name: string,
+): AdviceInWords | undefined {
+  const entry = snapshot.plan?.get(workloadKeyText(summary.workload));
+  if (entry === undefined || !isOnlyQuestion(entry)) return undefined;
+  const [peak, choice, step = ''] = heldCutSentences(entry);
+  return {
+    step: `Decide whether ${name} should keep ${formatMebibytes(summary.requestBytes ?? 0)}`,
+    requestBytes: undefined,
+    why: `${peak} ${choice}`,
+    note: step,
+    answers: { first: step, command: undefined, others: undefined },
   };
 }
 

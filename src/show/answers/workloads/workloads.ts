@@ -10,7 +10,6 @@ import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { decidingPeakOf, lastRunText } from '../../../explain/sizing/look-back-text.ts';
 import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { abstentions, confidences } from '../../../explain/sizing/recommendation.ts';
-import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { plannedFindings } from '../../../plan/review/planned-findings.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../plan/review/review.ts';
 import { sizingSettings } from '../../../plan/review/sizing-settings.ts';
@@ -30,7 +29,16 @@ import { isRunOfFamily, type WorkloadSummary } from '../../../rank/ranking/workl
 import { isNeverEvicted, isOnlyKilled, standingIn } from '../../../rank/ranking/workload-standings.ts';
 import { podPeaks } from '../pods/pods.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from '../schema.ts';
-import { busierFields, busierRow, planFields, planRow, planTotals } from './plan.ts';
+import {
+  busierFields,
+  busierRow,
+  gainFields,
+  gainRow,
+  planFields,
+  planRow,
+  planTotals,
+  totalsInPlan,
+} from './plan.ts';
 import { requestAdvice } from './request-advice.ts';
 import { type WorkloadFilter, workloadFilter } from './workload-filter.ts';
 import { rankCaveats, standingRow } from './workload-ratios.ts';
@@ -111,6 +119,7 @@ const workloadRow = z.object({
     .describe('The peak and date of the last run, for a job that had none in the window.'),
   ...rankCaveats.shape,
   ...busierRow.shape,
+  ...gainRow.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -205,6 +214,7 @@ export function workloadListOf(
     alertCondition: conditionOf?.(summary),
     ...planFields(entryOf(summary)),
     ...busierFields(entryOf(summary)),
+    ...gainFields(snapshot.gains?.get(workloadKeyText(summary.workload)), entryOf(summary)),
   }));
   const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes
@@ -215,7 +225,10 @@ export function workloadListOf(
   return {
     workloads,
     totals: totalsOf(workloads),
-    plan: snapshot.plan && planTotalsOf(chosen.flatMap(({ summary }) => entryOf(summary) ?? [])),
+    plan: totalsInPlan(
+      snapshot,
+      chosen.map(({ summary }) => summary),
+    ),
     nearestNamespace:
       !namespace || namespaces.has(namespace) ? undefined : nearestName(namespace, [...namespaces]),
     nodeFindings: sortBy(nodeFindings, urgencyOf),

@@ -6,10 +6,10 @@ import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences, windowName } from '../../../base/foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
 import { countedPods, isIdleAllDay, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
-import { coverageText } from '../../../explain/sizing/look-back-text.ts';
-import { type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
+import { heldCutSentences } from '../../../explain/sizing/held-cut.ts';
+import { coverageText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
+import { ordinaryEntry, type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
-import { percent } from '../../../plan/review/findings.ts';
 import {
   allWorkloads,
   clusterNameOf,
@@ -22,19 +22,22 @@ import { keptLimitText } from '../../../plan/review/kill-findings.ts';
 import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { planOf } from '../../../plan/review/plan.ts';
 import { restartNotes } from '../../../plan/review/plan-notes.ts';
-import type { WorkloadReview } from '../../../plan/review/review.ts';
+import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
+import type { SavingRow } from '../../../plan/review/saving-table.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { onlyKernelKills } from '../../../rank/ranking/memory-eviction.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { rolloutRemarks } from '../../report/change-list.ts';
+import { coveredText } from '../../report/earlier-weeks.ts';
 import { comparedNotes } from '../../report/patch.ts';
-import { changeNotes, riskNotes, titleOfChange } from '../../report/patch-notes.ts';
+import { changeNotes, isInTitle, riskNotes, titleOfChange } from '../../report/patch-notes.ts';
 import { sumsOf } from '../../report/text.ts';
 import { uncheckedNote } from '../../report/unchecked.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
 import { sidecarNote } from './change-text.ts';
 import type { SettingProposal } from './environment-text.ts';
 import type { Proposal } from './proposals.ts';
+import { savingBlocks } from './text.ts';
 
 interface PullRequest {
   readonly snapshot: Pick<Snapshot, 'evaluatedAtMs' | 'windowSeconds' | 'nodes'>;
@@ -44,6 +47,8 @@ interface PullRequest {
   readonly evictions: EvictionHistory | undefined;
   /** The changes that are needed and not written, worst first. */
   readonly leftOver: readonly string[];
+  /** Where the unused memory is, with the edits of this repository. */
+  readonly savings: readonly SavingRow[];
   readonly setting: SettingProposal | undefined;
   /** What is wrong with the user's setting. */
   readonly mistakes: readonly string[];
@@ -94,26 +99,51 @@ export function pullRequestText(request: PullRequest): string {
   const rows = workloads.map((proposals) => proposals.flatMap(({ together }) => together));
   const isReady = (changes: readonly ReviewPatch[]): boolean =>
     changes.every(({ review }) => decisionIn(plan, review)?.entry?.status === 'ready');
+  const changes = sortBy(rows, (together) => Number(isReady(together))).flat();
+  const rest = [...leftOverBlocks(request), list(questionsIn(plan))].filter(Boolean);
   const time = new Date(snapshot.evaluatedAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const measured =
     clusters.length > 0 ? `, measured in ${escapeMarkdown(enumerate(clusters, Infinity))}` : '';
   const blocks = [
     ...benefitOf(edited, snapshot.nodes),
     markdownTable(
-      columnsFor(plan, clusters.length > 0),
-      sortBy(rows, (changes) => Number(isReady(changes))).flat(),
+      columnsFor(request, clusters.length > 0).filter(({ text }) => changes.some(text)),
+      changes,
     ).join('\n'),
     list([...rolloutRemarks(plan.chosen), ...comparedNotes(plan)]),
-    `Based on the ${windowName(plan.chosen.dataSeconds ?? snapshot.windowSeconds)} window until ${time} UTC${measured}.`,
+    sentences(
+      `Based on the ${windowName(plan.chosen.dataSeconds ?? snapshot.windowSeconds)} window until ${time} UTC${measured}.`,
+      coveredText(changes.filter(isCut).map(({ review }) => review)),
+      proofText(edited),
+      request.evictions === undefined && 'Evictions are unknown.',
+    ).join(' '),
     escapeMarkdown(uncheckedNote(plan.chosen) ?? ''),
+    ...savingBlocks(request.savings).map((lines) => lines.join('\n')),
     ...(clusters.length > 1 ? ['## Edited files', filesTable(request)] : []),
-    ...sentences(leftOver.length > 0 && '## Not in this pull request'),
-    ...leftOverBlocks(request),
-    ...workloads.flatMap((proposals) =>
-      proposals.flatMap((one, index) => sectionOf(one, index === 0, request)),
-    ),
+    ...sentences(rest.length > 0 && '## Not in this pull request'),
+    ...rest,
+    ...workloads.flatMap((proposals) => sectionsOf(proposals, request)),
   ];
   return joined(blocks);
+}
+
+const isCut = ({ requestBytes, newRequestBytes }: ReviewPatch): boolean => newRequestBytes < requestBytes;
+
+function proofText(edited: readonly Proposal[]): string | undefined {
+  const proven = edited.filter(({ status }) => status === 'proven').length;
+  if (proven === 0) return undefined;
+  return proven === edited.length ? 'Proven by rendering.' : 'Proven by rendering, unless noted below.';
+}
+
+const maxQuestions = 5;
+
+function questionsIn({ chosen }: FleetPlan): readonly string[] {
+  const held = chosen.workloads.filter(({ heldCut }) => heldCut);
+  const largest = sortBy(held, ({ heldCut }) => heldCut?.freedBytes, { isDescending: true });
+  return sentences(
+    ...largest.slice(0, maxQuestions).map((one) => `${nameOf(one)}: ${heldCutSentences(one).join(' ')}`),
+    held.length > maxQuestions && `An earlier peak holds ${held.length - maxQuestions} more back.`,
+  );
 }
 
 function joined(blocks: readonly string[]): string {
@@ -165,40 +195,51 @@ function amountsOf({ requestBytes, newRequestBytes }: ReviewPatch): string {
   return `${formatMebibytes(requestBytes)} → ${formatMebibytes(newRequestBytes)}`;
 }
 
-/** In a fleet, a workload has one heading, with a smaller one for each of its edits. */
-function sectionOf(proposal: Proposal, isFirst: boolean, request: PullRequest): readonly string[] {
-  const { change, together, status, reason, files } = proposal;
-  const clusters = clustersOf(together, request.plan);
-  const headings =
-    clusters === ''
-      ? [`## ${escapeMarkdown(titleOfChange(change))}`]
-      : sentences(
-          isFirst && `## ${escapeMarkdown(nameInFleet(change.review))}`,
-          `### ${escapeMarkdown(`${clusters}: ${amountsOf(change)} per pod`)}`,
-        );
+/** Only an edit with notes gets a section. In a fleet, a workload has one heading, with a smaller one for each of its edits. */
+function sectionsOf(proposals: readonly Proposal[], request: PullRequest): readonly string[] {
+  const noted = proposals
+    .map((one) => ({ ...one, notes: notesOn(one, request) }))
+    .filter(({ notes }) => notes.length > 0);
+  return noted.flatMap(({ change, together, notes }, index) => {
+    const clusters = clustersOf(together, request.plan);
+    const headings =
+      clusters === ''
+        ? [`## ${escapeMarkdown(titleOfChange(change))}`]
+        : sentences(
+            index === 0 && `## ${escapeMarkdown(nameInFleet(change.review))}`,
+            `### ${escapeMarkdown(`${clusters}: ${amountsOf(change)} per pod`)}`,
+          );
+    return [...headings, list(notes)];
+  });
+}
+
+/** What the table of edits doesn't say. */
+function notesOn(proposal: Proposal, request: PullRequest): readonly string[] {
+  const { change, together, status, reason } = proposal;
   const inEachCluster = (notesOf: (one: ReviewPatch) => readonly string[]): string[] =>
     together.flatMap((one) =>
       notesOf(one).map((note) =>
         together.length > 1 ? `${clustersOf([one], request.plan)}: ${note}` : note,
       ),
     );
-  const notes = sentences(
+  return sentences(
     together.length > 1 &&
       `These clusters deploy the same file, so it gets the highest need, which ${clustersOf(together.slice(0, 1), request.plan)} has.`,
     request.plan.bystanderNote(change)?.concat('.'),
-    ...changeNotes(change).map((note) => note.trim()),
+    ...changeNotes(isInTitle(change) ? { ...change, own: [] } : change).map((note) => note.trim()),
     sidecarNote(proposal),
     ...new Set(together.flatMap(({ review }) => restartNotes(review))),
     ...inEachCluster((one) => [...evidenceOf(one, request), ...riskNotes(one)]),
-    `${status === 'proven' ? 'Proven by rendering' : `Unproven, because ${reason}`}. Edited: ${files.join(', ')}`,
+    status !== 'proven' && `Unproven, because ${reason}.`,
   );
-  return [...headings, list(notes)];
 }
 
 /** Returns the columns of the table that lists the edited workloads. */
-function columnsFor(plan: FleetPlan, hasClusters: boolean): readonly Column<ReviewPatch>[] {
+function columnsFor({ plan, edited }: PullRequest, hasClusters: boolean): readonly Column<ReviewPatch>[] {
   const statusOf = ({ review }: ReviewPatch): PlanStatus =>
     decisionIn(plan, review)?.entry?.status ?? 'ready';
+  const areAllReady = edited.every(({ together }) => together.every((one) => statusOf(one) === 'ready'));
+  const isFleet = clusterNames(allWorkloads(plan), plan).length > 1;
   const cluster: Column<ReviewPatch> = {
     title: 'Cluster',
     text: ({ review }) => clusterNameOf(review, plan) ?? '',
@@ -207,14 +248,35 @@ function columnsFor(plan: FleetPlan, hasClusters: boolean): readonly Column<Revi
     { title: 'Workload', text: ({ review }) => nameInFleet(review) },
     ...(hasClusters ? [cluster] : []),
     { title: 'Request', align: 'right', text: amountsOf },
-    { title: 'Status', text: (one) => statusName({ status: statusOf(one), changeBytes: one.changeBytes }) },
+    {
+      title: 'Peak',
+      align: 'right',
+      text: ({ review }) => (review.hourly ? formatMebibytes(review.hourly.peakBytes) : '?'),
+    },
+    { title: 'Pods', align: 'right', text: ({ review }) => String(countedPods(review)) },
+    {
+      title: 'Status',
+      text: (one) => (areAllReady ? '' : statusName({ status: statusOf(one), changeBytes: one.changeBytes })),
+    },
     {
       title: 'Not solved here',
       // A workload with the status `set_elsewhere` needs no note, because the edit was made where its amount is set.
+      text: (one) => {
+        const { entry } = decisionIn(plan, one.review) ?? {};
+        if (entry === undefined || ['ready', 'set_elsewhere'].includes(entry.status)) return '';
+        return (entry.heldCut ? ordinaryEntry(entry) : entry).note ?? '';
+      },
+    },
+    {
+      title: 'Confidence',
+      text: ({ review: { confidence, hourly } }) =>
+        confidence === 'low' ? `low: ${count(hourly?.observedHours ?? 0, 'hour')}` : '',
+    },
+    // Several clusters have a table of files.
+    {
+      title: 'File',
       text: (one) =>
-        ['ready', 'set_elsewhere'].includes(statusOf(one))
-          ? ''
-          : (decisionIn(plan, one.review)?.entry?.note ?? ''),
+        isFleet ? '' : (edited.find(({ together }) => together.includes(one))?.files.join(', ') ?? ''),
     },
   ];
 }
@@ -255,7 +317,7 @@ function benefitOf(proposals: readonly Proposal[], nodes: Snapshot['nodes']): re
 /** Why the peak is not what the workload needs. Undefined if it is. */
 function cutOffText(review: WorkloadReview): string | undefined {
   if (review.leak !== undefined) return 'It keeps growing, so it may outgrow this request too.';
-  return keptLimitText(review) && 'Its limit cut off that peak, and stays.';
+  return keptLimitText(review) && 'Its limit cut off its peak, and stays.';
 }
 
 /** Returns the bytes by which the edit changes the requests of all the workload's pods together. */
@@ -274,7 +336,7 @@ function list(lines: readonly string[]): string {
 
 function evidenceOf(change: ReviewPatch, { evictions, plan }: PullRequest): readonly string[] {
   const { review } = change;
-  const { hourly, confidence, replicas, oomKills, workload } = review;
+  const { oomKills, workload } = review;
   const isRead = planOf(plan.chosen).has(review);
   const evicted = (isRead ? evictions : undefined)?.evictions
     .filter(isForMemory)
@@ -282,17 +344,17 @@ function evidenceOf(change: ReviewPatch, { evictions, plan }: PullRequest): read
       ({ cluster, namespace, workload: owner }) =>
         workloadKeyText({ cluster, namespace, ...owner }) === workloadKeyText(workload),
     );
-  const over = hourly?.timeOverRequestRatio;
   const events = sentences(
-    evicted === undefined
-      ? 'evictions are unknown'
-      : evicted.length > 0 && `${count(evicted.length, 'eviction')} for memory`,
+    evictions && !isRead && 'evictions are unknown',
+    evicted !== undefined && evicted.length > 0 && `${count(evicted.length, 'eviction')} for memory`,
     oomKills === undefined ? 'OOM kills are unknown' : oomKills > 0 && count(oomKills, 'OOM kill'),
   );
   return sentences(
-    hourly &&
-      `Peak of ${formatMebibytes(hourly.peakBytes)} in ${count(hourly.observedHours, 'hour')} of data${over ? `, over its request in ${percent(over)} of them` : ''}. It has ${count(replicas, 'pod')}. ${cutOffText(review) ?? `Confidence: ${confidence}.`}`,
-    change.newRequestBytes < change.requestBytes && coverageText(review),
+    cutOffText(review),
+    isCut(change) &&
+      !review.heldCut &&
+      decidingPeakText(review, review.recommendation) &&
+      coverageText(review),
     events.length > 0 && `In the window: ${events.join('; ')}.`,
   );
 }

@@ -6,6 +6,7 @@ import { findSystemUse } from '../../../explain/advice/causes/system-use.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
 import { entryOf, planOf } from '../../../plan/review/plan.ts';
+import { type SavingCells, savingTable } from '../../../plan/review/saving-table.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import {
   type Change,
@@ -19,11 +20,11 @@ import {
   rolloutRemarks,
 } from '../../report/change-list.ts';
 import { earlierWeeksRemark } from '../../report/earlier-weeks.ts';
-import { limitFlagTexts } from '../../report/limit-flags.ts';
+import { raiseLimitsText } from '../../report/limit-flags.ts';
 import { headlineOf } from '../../report/plan-section.ts';
 import type { Report } from '../../report/report.ts';
 import { bindingText, priceOfRequests } from '../../report/savings.ts';
-import { plannedTotals, reviewTotals } from '../../report/scope.ts';
+import { plannedTotals, reviewTotals, savingRowsIn } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
 import { uncheckedLine } from '../../report/unchecked.ts';
 import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
@@ -32,6 +33,7 @@ import { bar, fills } from '../terminal/charts.ts';
 import { type Block, commandField, field } from '../terminal/screen.ts';
 import { type Column, tableParts, textWidth, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { withUnits } from '../terminal/typography.ts';
 import { poolBlocks } from './pools.ts';
 
 /** @param command the command that applies the changes, or undefined if no command can. */
@@ -42,6 +44,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   const groups = changeGroups(report, { isWhole });
   const rest = sentences(hiddenText(groups), ...unlistedAlerts(groups, report, isWhole)).join(' ');
   const pools = poolBlocks(report, layout);
+  const savings = savingLines(report, layout);
   // The bars are omitted if a workload has a fix for OOM kills, because its row shows a higher amount than they would count.
   const hasKillFix = report.workloads.some((review) => entryOf(review, report)?.killFix);
   // The section about pools already says which resource fills the nodes. If that section is shown or a filter is set, the
@@ -54,10 +57,11 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
     [
       ...wrap(headlineOf(report), layout).map(layout.colors.bold),
       ...report.gaps.flatMap((gap) => wrap(`Incomplete: ${gap}`, layout, { hang: 2 })),
-      ...(requestedBytes && patched > 0 && pools.length === 0 && !hasKillFix
+      ...(requestedBytes && patched > 0 && pools.length === 0 && !hasKillFix && savings.length === 0
         ? barLines(requestedBytes, requestedBytes + changeNowBytes(report), layout)
         : []),
       ...sentences(isBindingAsked && bindingText(report)).flatMap((text) => wrap(text, layout)),
+      ...savings,
     ],
     [...planLines(groups, report, layout), ...(rest === '' ? [] : wrap(rest, layout))],
     [
@@ -68,6 +72,30 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
   ];
 }
 
+/** A step that doesn't fit next to its row goes below it. */
+function savingLines(report: Report, layout: Layout): Block {
+  const table = savingTable(savingRowsIn(report));
+  if (table === undefined) return [];
+  const rows = table.rows.map((row) => ({
+    ...row,
+    amount: withUnits(row.amount),
+    reason: withUnits(row.reason),
+  }));
+  const width = (cell: keyof SavingCells): number => Math.max(...rows.map((row) => row[cell].length));
+  const digits = Math.max(...rows.map(({ workloads }) => workloads.indexOf(' ')));
+  const lines = rows.flatMap(({ amount, workloads, reason, step }) => {
+    const counted = ' '.repeat(digits - workloads.indexOf(' ')) + workloads;
+    const start = `  ${amount.padStart(width('amount'))}  ${counted.padEnd(width('workloads'))}  `;
+    const line = `${start}${reason.padEnd(width('reason'))}  ${step}`.trimEnd();
+    if (line.length <= textWidth(layout)) return line;
+    const [first = '', ...more] = wrap(sentences(reason, step || undefined).join(': '), layout, {
+      indent: start.length,
+    });
+    return [start + first.slice(start.length), ...more];
+  });
+  return [...wrap(`${table.title}:`, layout), ...lines];
+}
+
 /** Whether the screen lists every change, as it does with `--verbose`. `-o wide` has a table of all workloads instead. */
 export function listsAllChanges({ source }: Report, { isVerbose, isWide }: Layout): boolean {
   return source !== 'snapshot' && isVerbose === true && !isWide;
@@ -75,7 +103,7 @@ export function listsAllChanges({ source }: Report, { isVerbose, isWide }: Layou
 
 /** A higher limit may hide a bad release, and a lower one may kill, so the command has no such flag unless the user gave it. */
 function applyLines(report: Report, command: string | undefined, layout: Layout): Block {
-  const flags = limitFlagTexts(report, command);
+  const flags = sentences(raiseLimitsText(report));
   if (command === undefined) return flags.flatMap((text) => field('note', text, layout));
   if (!plannedTotals(report)?.patched && flags.length === 0) return [];
   return [...commandField('apply', command, layout), ...flags.flatMap((text) => field('', text, layout))];
@@ -92,6 +120,7 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   const shown = groups.flatMap(({ title, shown: changes }) =>
     changes.map((change, i) => ({ ...change, heading: i === 0 ? title : undefined })),
   );
+  const isBrief = groups.some(({ hidden }) => hidden.length > 0);
   const room = textWidth(layout) - minReasonWidth;
   if (shown.length === 0) return [];
   const { titles, rowLines } = tableParts(columns, shown, layout);
@@ -107,7 +136,7 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   };
   const lines = shown.flatMap((row, i) => [
     ...(row.heading === undefined ? [] : [colors.cyan(row.heading)]),
-    ...withReason(rowLines[i] ?? [], reasonText(row, report)),
+    ...withReason(rowLines[i] ?? [], reasonText(row, report, isBrief)),
   ]);
   return [colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
 }
@@ -151,7 +180,9 @@ function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   const plan = report.source === 'snapshot' ? undefined : planOf(report);
   const listed = report.workloads.filter((review) => !isQuietAddOn(review, report));
   const addOns = report.workloads.length - listed.length;
-  const small = listed.filter((review) => plan?.get(review)?.obstacle?.kind === 'small').length;
+  const small = listed.filter(
+    (review) => plan?.get(review)?.obstacle?.kind === 'small' && !review.heldCut,
+  ).length;
   const systemUseOf = findSystemUse(report.rankedNodes);
   // The answer about the pools names these nodes.
   const nodes =
@@ -167,7 +198,7 @@ function remarksOn(report: Report, isListWhole: boolean): readonly string[] {
   return sentences(
     nodes.length > 0 && `No request fixes ${enumerate(nodes, 2)}, where system services use the memory.`,
     isListWhole && leftOut.length > 0 && `Left out: ${enumerate(leftOut)}.`,
-    earlierWeeksRemark(report, 1),
+    earlierWeeksRemark(report),
     ...unsizedJobRemarks(report),
     ...ownerlessRemarks(report),
     ...rolloutRemarks(report),

@@ -6,6 +6,8 @@ import { findingName } from '../../../explain/sizing/growth-text.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { nameOf } from '../../../plan/review/review.ts';
+import { type SavingRow, savingColumns, savingTable } from '../../../plan/review/saving-table.ts';
+import { gainsOf } from '../../../plan/review/savings.ts';
 import { poolTable, tableNotes } from '../../answers/pools/pool-table.ts';
 import { summaryLines } from '../../answers/pools/pool-wording.ts';
 import { inWindow, isQuietAddOn } from '../../report/change-list.ts';
@@ -15,14 +17,18 @@ import {
   type ListedSubject,
   noChangeText,
   otherFindingsTitle,
+  saidByRow,
 } from '../../report/finding-list.ts';
+import { decisionSection, riskSection, savingsTitle } from '../../report/first-page.ts';
 import { groupTable } from '../../report/group-totals.ts';
 import { reviewHead, reviewNotes, trendSection } from '../../report/head.ts';
 import { periodText, reviewTitle } from '../../report/heading.ts';
 import { notReadySection } from '../../report/plan-section.ts';
 import { openingCapacity, type Report, removalNotes, type Section } from '../../report/report.ts';
 import { bindingText } from '../../report/savings.ts';
+import { savingRowsIn } from '../../report/scope.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
+import { windowSection } from '../../report/window-events.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
 import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -98,7 +104,8 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
   const blocks = (): readonly Block[] => [
     ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
     poolDetails(report, layout),
-    ...(isWhole ? sections : [notReadySection(report), ...sections])
+    ...(isWhole ? [] : [notReadySection(report)])
+      .concat(windowSection(report), sections)
       .filter(({ title }) => title !== trend.title)
       .map(sectionLines),
     titled('Notes', bullets(notes, layout), layout),
@@ -112,9 +119,6 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
     layout,
   );
 }
-
-/** These findings say no more than the row of their change. */
-const saidByRow: ReadonlySet<string> = new Set(['no_request', 'under_requested', 'over_requested']);
 
 const partNames: readonly ReviewPart[] = ['trend', 'groups', 'workloads', 'findings'];
 
@@ -139,6 +143,18 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     lines.length === 0 ? [] : [`## ${escapeMarkdown(title)}`, '', ...lines];
   const items = (lines: readonly string[]): readonly string[] =>
     lines.map((line) => `- ${escapeMarkdown(line)}`);
+  const section = ({ title, lines }: Section): Block => headed(title, items(lines));
+  const isShort = report.source !== 'snapshot' && report.filters?.workloads === undefined;
+  const omitted = report.workloads.some(({ oomKills }) => oomKills)
+    ? detailColumns
+    : [...detailColumns, 'OOM kills'];
+  const columns = columnsOf(report).filter(({ title }) => !isShort || !omitted.includes(title));
+  const listed = report.workloads.filter(
+    (one) => !isShort || entryOf(one, report) || one.oomKills || gainsOf(report).has(one),
+  );
+  const rest = report.workloads.length - listed.length;
+  const unlisted =
+    rest > 0 && `Not listed: ${count(rest, 'workload')} without a change. --output csv lists all.`;
   return screenText(
     [`# ${escapeMarkdown(reviewTitle(report))}`],
     [`${periodText(report, evaluatedAtMs)}.`],
@@ -148,14 +164,15 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
         ? [text, '', codeLine(command)]
         : [fleetTotal ? escapeMarkdown(text) : `**${escapeMarkdown(text)}**`],
     ),
-    pools.rows.length === 0 ? [] : markdownTable(pools.columns, pools.rows),
+    ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),
+    headed(savingsTitle, [`**${escapeMarkdown(gain)}**`]),
+    ...savingBlocks(savingRowsIn(report)),
+    ...[riskSection(report), ...(report.source === 'snapshot' ? [] : [decisionSection(report)])].map(section),
+    pools.rows.length === 0 ? [] : headed('Pools', markdownTable(pools.columns, pools.rows)),
     tableNotes(pools).map(escapeMarkdown),
     items(pools.rows.flatMap(({ name, advice }) => (advice ? `${name}: ${advice}` : []))),
     removalNotes(clusters).map(escapeMarkdown),
     clusters.flatMap(({ drainCommands }) => drainCommands.map(codeLine)),
-    [`**${escapeMarkdown(gain)}**`],
-    items(state),
-    ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),
     headed(
       firstChangesTitle,
       first.length === 0 ? [noChangeText] : first.flatMap((subject, i) => subjectLines(subject, `${i + 1}.`)),
@@ -165,8 +182,17 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
       otherFindingsTitle,
       others.flatMap((subject) => subjectLines(subject, '-')),
     ),
-    ...sections.map(({ title, lines }) => headed(title, items(lines))),
-    headed('Workloads', markdownTable(columnsOf(report), report.workloads)),
-    headed('Notes', items(reviewNotes(report))),
+    ...sections.map(section),
+    listed.length === 0 ? [] : headed('Workloads', markdownTable(columns, listed)),
+    headed('Notes', items(sentences(...state, unlisted, ...reviewNotes(report)))),
   );
+}
+
+/** The CSV and the HTML report also have the workloads that can stay as they are, and these columns. */
+const detailColumns = ['Pods', 'Time over', 'Evicted after', 'Class', 'Confidence'];
+
+/** The table of savings in Markdown, with its title. */
+export function savingBlocks(rows: readonly SavingRow[]): readonly Block[] {
+  const savings = savingTable(rows);
+  return savings ? [[`${savings.title}:`], markdownTable(savingColumns, savings.rows)] : [];
 }

@@ -1,7 +1,7 @@
 /** One workload on one screen, with the sentences of its view in the web UI. Ratio alerts lead here. */
 
 import { formatAmount } from '../../../base/foundation/byte-text.ts';
-import { hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { formatDate, hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { killsStep, reviewStep } from '../../../explain/advice/remedies/review-step.ts';
@@ -161,7 +161,15 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
     failedRuns !== undefined && failedRunsText(failedRuns),
   ).join(', ');
   const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
-  return field(spanText(1000 * periodSeconds(snapshot)), text, layout);
+  const { peakBytes, atMs = 0 } =
+    snapshot.plan?.get(workloadKeyText(summary.workload))?.heldCut?.lookBack ?? {};
+  const earlier =
+    peakBytes &&
+    `${sparkline([peakBytes], { leastTop: requestBytes ?? 0 })}  ${formatAmount(peakBytes)} on ${formatDate(atMs)}`;
+  return [
+    ...field('earlier', earlier || undefined, layout),
+    ...field(spanText(1000 * periodSeconds(snapshot)), text, layout),
+  ];
 }
 
 function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {

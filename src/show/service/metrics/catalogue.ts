@@ -17,6 +17,7 @@ import { nodeGauges } from './node-gauges.ts';
 import { overviewGauges } from './overview-gauges.ts';
 import { planGauges } from './plan-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
+import { savingGauges } from './saving-gauges.ts';
 import { servedClusterGauges, serviceEvents, serviceGauges } from './service-families.ts';
 import { clusterSumGauges, workloadSumGauges } from './sum-gauges.ts';
 import { podTeamGauges, workloadTeamGauges } from './team-gauges.ts';
@@ -40,6 +41,7 @@ export const snapshotGauges = {
   ...workloadGauges,
   ...standingGauges,
   ...planGauges,
+  ...savingGauges,
   ...excessGauges,
   ...readinessGauges,
   ...workloadTeamGauges,

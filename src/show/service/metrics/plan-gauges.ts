@@ -6,6 +6,7 @@ import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { podTotalNote } from '../../../explain/sizing/container-text.ts';
 import { countedPods, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
+import { heldCutSentences } from '../../../explain/sizing/held-cut.ts';
 import {
   advisedTotalBytes,
   busierSentence,
@@ -51,11 +52,12 @@ function cutNote(planned: PlannedWorkload): string | undefined {
   const [peak, request] = [peakBytes, requestBytes].map(formatAmount);
   const advised = `${Math.round(advisedBytes / mebibyte)}Mi`;
   const usage = `It peaked at ${percentText(peakBytes / requestBytes)} of its request (${peak} of ${request}).`;
+  const question = heldCutSentences(planned.entry);
   if (planned.entry?.requestBytes === undefined) {
     const reason = planned.entry?.limitFlag
       ? `Its limit equals its request, and ${startDoubt}.`
       : 'The review has no patch for it.';
-    return `${usage} ${reason}`;
+    return [usage, reason, ...question].join(' ');
   }
   const total = podTotalNote(planned.entry.containers);
   return sentences(
@@ -63,11 +65,13 @@ function cutNote(planned: PlannedWorkload): string | undefined {
     `Lower the request to ${advised}.`,
     total && noteSentence(total),
     busierSentence(planned.entry),
+    ...question,
     confidence && `Confidence: ${confidence}.`,
   ).join(' ');
 }
 
-const noteLabel = ({ status, note = '' }: PlanEntry): string => (status === 'ready' ? '' : note);
+const noteLabel = ({ status, note = '', heldCut }: PlanEntry): string =>
+  status === 'ready' && !heldCut ? '' : note;
 
 const workload = gaugesOf<PlannedWorkload>('namespace', 'workload_kind', 'workload');
 
@@ -75,7 +79,7 @@ export const planGauges = {
   workloadPlanStatus: workload({
     name: 'evictrank_workload_plan_status',
     labels: ['status', 'note'],
-    help: '1 if the review recommends a change for a workload that has pods. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. The label note says why a change is not ready, and its wording can change.',
+    help: '1 if the review recommends a change for a workload that has pods. The status is ready, needs_decision, set_elsewhere, fix_the_code or unsafe. The label note says why a change is not ready, or asks about an earlier peak, and its wording can change.',
     samples: ({ entry, summary }, add) =>
       entry && summary.replicas > 0 && add(1, entry.status, noteLabel(entry)),
   }),

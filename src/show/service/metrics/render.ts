@@ -39,6 +39,7 @@ import { planGauges, plannedWorkloads } from './plan-gauges.ts';
 import { podGauges } from './pod-gauges.ts';
 import type { ChoosePods } from './pods-at-risk.ts';
 import { renderGauges } from './render-gauges.ts';
+import { savingGauges, savingWorkloads } from './saving-gauges.ts';
 import { clusterSumGauges, judgedWorkloads, workloadSumGauges } from './sum-gauges.ts';
 import { podTeamGauges, podTeams, workloadTeamGauges, workloadTeams } from './team-gauges.ts';
 import { TextWriter } from './text-writer.ts';
@@ -156,6 +157,12 @@ export function* renderSnapshot(
   yield* renderGauges(
     enabledGauges(planGauges, disabled),
     plannedWorkloads(snapshot),
+    ({ summary }) => labelsOfWorkload(summary.workload),
+    text,
+  );
+  yield* renderGauges(
+    enabledGauges(savingGauges, disabled),
+    savingWorkloads(snapshot),
     ({ summary }) => labelsOfWorkload(summary.workload),
     text,
   );

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { planHeadline } from '../../../plan/review/plan-totals.ts';
 import type { PoolList } from '../../answers/pools/pools.ts';
 import { teamColumns, teamTitle } from '../../answers/pools/team-table.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
@@ -7,6 +8,7 @@ import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { Answer, Notice, PageHead } from '../parts/layout.tsx';
 import { Pools } from '../parts/pools.tsx';
+import { Savings } from '../parts/savings.tsx';
 import { Teams } from '../parts/teams.tsx';
 import { type WorkloadGroup, workloadGroups } from '../parts/workload-totals.ts';
 
@@ -27,11 +29,13 @@ export function CapacityPage({ address }: { readonly address: Address }): JSX.El
         />
       </PageHead>
       <Answer to={apiPath(['pools'], { cluster })} what="pools">
-        {({ capacity, summary }: PoolList) =>
+        {({ capacity, summary, plan }: PoolList) =>
           capacity?.length ? (
             <>
               {summary && <p class="lead">{summary}</p>}
               <Pools clusters={capacity} nodesAddress={nodesAddress} />
+              {plan && <p class="lead">{planHeadline(plan, plan.workloads)}</p>}
+              {plan && <Savings rows={plan.savings} />}
             </>
           ) : (
             <Notice title="No pools">

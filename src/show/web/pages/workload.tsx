@@ -265,6 +265,7 @@ function Workload({
                 {...week}
                 limitBytes={isLimitDrawn ? (week.limitBytes ?? undefined) : undefined}
                 advisedBytes={advice?.requestBytes ?? undefined}
+                earlierBytes={row.earlierPeakBytes}
                 killTimesMs={killTimesMs}
               />
             )}

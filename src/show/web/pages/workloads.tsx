@@ -1,8 +1,8 @@
-import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { compareText } from '../../../base/foundation/text.ts';
 import { count } from '../../../base/foundation/words.ts';
-import { totalsOf } from '../../../plan/review/totals.ts';
+import { planHeadline } from '../../../plan/review/plan-totals.ts';
+import { totalsOf, withPatches } from '../../../plan/review/totals.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
 import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import type { WorkloadList, WorkloadRow } from '../../answers/workloads/workloads.ts';
@@ -14,7 +14,6 @@ import {
   viewAddress,
   withParameters,
 } from '../address.ts';
-import { bytesText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { SearchField, SelectField } from '../parts/fields.tsx';
@@ -24,8 +23,8 @@ import { SortedTable } from '../parts/long-table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { weekDays } from '../parts/week.ts';
 import { inReviewOrder } from '../parts/workload-order.ts';
-import { plannedTotalsOf } from '../parts/workload-totals.ts';
-import { isLoading, useResource, useService } from '../service.tsx';
+import { planOfRows } from '../parts/workload-totals.ts';
+import { isLoading, useResource } from '../service.tsx';
 import { workloadColumns } from './workload-columns.tsx';
 
 let lastList: Address | undefined;
@@ -75,14 +74,13 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
   );
   const pathOf = (format: string): string => apiPath(['workloads'], { format, include: 'idle', ...filter });
   const hasPlan = list.plan !== null;
+  const plan = hasPlan ? planOfRows(rows) : undefined;
   const idle = rows.filter(({ replicas }) => replicas === 0).length;
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
-      {rows.length > 0 && (
-        <TotalFigures totals={hasPlan ? plannedTotalsOf(rows) : totalsOf(rows)} isPlan={hasPlan} />
-      )}
-      {hasPlan && <SharedManifests rows={rows} />}
+      {rows.length > 0 && <TotalFigures totals={withPatches(totalsOf(rows), plan)} isPlan={hasPlan} />}
+      {plan?.shared && <p>{planHeadline(plan, rows.length)}</p>}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
         <SearchField
@@ -128,22 +126,6 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         <SortedTable label="Workloads" address={address} columns={workloadColumns} rows={rows} />
       )}
     </>
-  );
-}
-
-/** The totals add up each cluster's own amounts, but the downloaded patches must suit every cluster that may deploy them. */
-function SharedManifests({ rows }: { readonly rows: readonly WorkloadRow[] }): ComponentChildren {
-  const isFleet = (useService().status?.data?.clusters.length ?? 0) > 1;
-  const held = rows.filter((row) => row.busierCluster !== undefined && row.plannedChangeBytes);
-  if (!isFleet && held.length === 0) return null;
-  const heldBytes = held.reduce((sum, { plannedChangeBytes }) => sum - (plannedChangeBytes ?? 0), 0);
-  return (
-    <p>
-      These totals hold if each cluster has its own manifests. The downloaded patches give clusters with the
-      same amounts their highest need, and start with their own totals.
-      {held.length > 0 &&
-        ` For a busier cluster, they reduce or leave out ${count(held.length, 'cut')} that would free ${bytesText(heldBytes)}.`}
-    </p>
   );
 }
 

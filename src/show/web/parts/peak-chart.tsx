@@ -7,6 +7,7 @@ import { BarChart } from './bar-chart.tsx';
 interface PeakChartProps extends Pick<PodPeaks, 'hours' | 'requestBytes'> {
   readonly limitBytes?: number | undefined;
   readonly advisedBytes?: number | undefined;
+  readonly earlierBytes?: number | undefined;
   readonly killTimesMs?: readonly number[];
 }
 
@@ -16,6 +17,7 @@ export function PeakChart({
   requestBytes,
   limitBytes,
   advisedBytes,
+  earlierBytes,
   killTimesMs = [],
 }: PeakChartProps) {
   const known = hours.flatMap(({ endsAt, peakBytes }) => (peakBytes === null ? [] : [{ endsAt, peakBytes }]));
@@ -51,6 +53,7 @@ export function PeakChart({
       line={requestBytes ? { bytes: requestBytes, text: 'request' } : undefined}
       limitBytes={limitBytes}
       advisedBytes={advisedBytes}
+      earlierBytes={earlierBytes}
       marks={hours.map(({ endsAt }) =>
         startOf(endsAt).includes(' 00:') ? startOf(endsAt).slice(0, 3) : undefined,
       )}

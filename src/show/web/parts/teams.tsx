@@ -66,10 +66,6 @@ export function Teams<Row extends TeamRow>({
           </li>
         ))}
       </ul>
-      <p class="minor">
-        Patches free less than is unused, because each request keeps a margin above its peak, and some
-        reductions need a flag or an edit by hand.
-      </p>
     </section>
   );
 }

@@ -1,20 +1,22 @@
 /** Sums of the API's workloads, as the review makes them. */
 
 import { groupBy } from '../../../base/foundation/maps.ts';
-import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
-import { type Totals, totalsOf, withPlan } from '../../../plan/review/totals.ts';
+import { type PlanTotals, planTotalsOf } from '../../../plan/review/plan-totals.ts';
+import { totalsOf, withPatches } from '../../../plan/review/totals.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { mostFreedFirst, type TeamRow } from '../../answers/pools/team-table.ts';
 import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 
-/** The freed and added memory is that of the patches. */
-export function plannedTotalsOf(rows: readonly WorkloadRow[]): Totals {
-  const entries = rows.flatMap(({ status, plannedRequestBytes, plannedChangeBytes }) =>
-    status === null
-      ? []
-      : { status, requestBytes: plannedRequestBytes ?? undefined, changeBytes: plannedChangeBytes ?? 0 },
+export function planOfRows(rows: readonly WorkloadRow[]): PlanTotals {
+  return planTotalsOf(
+    rows.map(({ status, plannedRequestBytes, plannedChangeBytes, sharedChangeBytes }) => ({
+      entry:
+        status === null
+          ? undefined
+          : { status, requestBytes: plannedRequestBytes ?? undefined, changeBytes: plannedChangeBytes ?? 0 },
+      sharedChangeBytes,
+    })),
   );
-  return withPlan(totalsOf(rows), planTotalsOf(entries));
 }
 
 export interface WorkloadGroup extends TeamRow {
@@ -30,7 +32,7 @@ export function workloadGroups(rows: readonly WorkloadRow[], hasTeams: boolean):
       name: name || null,
       members,
       allWorkloads: members.length,
-      ...plannedTotalsOf(members),
+      ...withPatches(totalsOf(members), planOfRows(members)),
     })),
   );
 }

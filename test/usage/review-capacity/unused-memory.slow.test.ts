@@ -1,0 +1,173 @@
+/** A review accounts for all unused memory, and each step of its table frees that row. Amounts are in MiB. */
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { dayMs, mi } from '../../../demo/cluster/units.ts';
+import { formatDate } from '../../../src/base/foundation/time.ts';
+import type { PoolList } from '../../../src/show/answers/pools/pools.ts';
+import type { WorkloadList } from '../../../src/show/answers/workloads/workloads.ts';
+import { repositoryWith } from '../../plan/repository/sample-repository.ts';
+import { startSession } from '../../show/cli/session.ts';
+import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
+import { remembering } from '../../support/remembering-proxy.ts';
+import type { ReviewJson } from '../../support/review.ts';
+import { startServiceAt } from '../../support/service.ts';
+import { ago, nowMs, release, storeOf } from './month.ts';
+import { loadTestMs, manifests, unusedMemory } from './unused-memory.ts';
+
+function* allSeries() {
+  yield* unusedMemory({ store: 'one' });
+  for (const [cluster, usage] of Object.entries({ prod: 2000, staging: 500 }))
+    yield* storeOf({ labels: { store: 'fleet', cluster }, pods: [release('shop/api', usage)], from: 8 });
+}
+
+let prometheus: TestPrometheus;
+beforeAll(async () => {
+  prometheus = await remembering(await startPrometheusWith(allSeries(), { blockDays: 80 }));
+});
+afterAll(() => prometheus?.stop());
+
+async function run(args: readonly string[], { store = 'one', atMs = nowMs } = {}) {
+  const session = startSession({ nowMs: atMs, environment: { PATH: process.env.PATH ?? '' } });
+  onTestFinished(session.end);
+  const source = [`--prometheus.url=${prometheus.url}`, `--prometheus.selector=store="${store}"`];
+  const { status, stdout, stderr } = await session.run(...args, ...source);
+  expect(status, stderr).toBe(0);
+  return stdout;
+}
+const words = async (...args: string[]) => (await run(args)).replaceAll('\\', '').replace(/\s+/g, ' ');
+const reviewWith = async (flags: string[], where = {}): Promise<ReviewJson> =>
+  JSON.parse(await run(['review', '-o', 'json', ...flags], where));
+const inMi = (rows: ReviewJson['savings'] = []) =>
+  Object.fromEntries(rows.map(({ reason, workloads, bytes }) => [reason, [workloads, bytes / mi(1)]]));
+
+const table = {
+  ready: [8, 7 * 2400 + 3520],
+  equal_limit: [10, 30_880],
+  guaranteed: [1, 1472],
+  earlier_peak: [2, 2400 + 6496],
+  set_elsewhere: [1, 2976],
+  little_evidence: [1, 3520],
+} as const;
+const day = formatDate(loadTestMs);
+
+test('the rows add up, and the patches free what is ready', async () => {
+  const { savings, plan, workloads } = await reviewWith([]);
+  expect(inMi(savings)).toEqual(table);
+  expect(savings.reduce((sum, { readyBytes }) => sum + readyBytes, 0)).toBe(plan?.freedBytes);
+  const unproven = workloads.filter(({ workload }) => ['orders', 'young'].includes(workload));
+  expect(unproven.map(({ plannedRequestBytes }) => plannedRequestBytes)).toEqual([null, null]);
+});
+
+test.each([
+  ['equal_limit', '--review.keep-limits'],
+  ['equal_limit', '--keep-limits'],
+  ['earlier_peak', '--review.look-back=15d'],
+] as const)('the row %s moves to "ready" with %s', async (reason, flag) => {
+  const { [reason]: moved, ...rest } = table;
+  const ready = [table.ready[0] + moved[0], table.ready[1] + moved[1]];
+  expect(inMi((await reviewWith([flag])).savings)).toEqual({ ...rest, ready });
+});
+
+test('with --limits, the Guaranteed workload is ready too, and the sum stays', async () => {
+  const { savings, workloads } = await reviewWith(['--limits']);
+  expect(workloads.find(({ workload }) => workload === 'cache')).toMatchObject({
+    savingReason: 'ready',
+    savingBytes: mi(1472),
+  });
+  const sum = Object.values(table).reduce((total, [, amount]) => total + amount, 0);
+  expect(savings.reduce((total, { bytes }) => total + bytes, 0)).toBe(mi(sum));
+});
+
+test('a workload with too little evidence is ready once it has a day of data', async () => {
+  const rowAt = async (atMs: number) =>
+    (await reviewWith([], { atMs })).workloads.find(({ workload }) => workload === 'yesterday');
+  expect(await rowAt(ago(0.5))).toMatchObject({ savingReason: 'little_evidence', savingBytes: mi(3520) });
+  expect(await rowAt(nowMs)).toMatchObject({ savingReason: 'ready', savingBytes: mi(3520) });
+});
+
+const peak = new RegExp(
+  `used 3400Mi on ${day} for 2 hours, which counts until ${formatDate(loadTestMs + 35 * dayMs)}`,
+);
+
+test.each([
+  ['review --verbose'],
+  ['review -o markdown'],
+  ['review -o html'],
+  ['review --patch'],
+  ['shop/orders'],
+])('%s asks about a cut that an earlier peak holds back', async (line) => {
+  const text = await words(...line.split(' '));
+  expect(text).toMatch(peak);
+  expect(text).toContain('It needs 4096Mi with that peak, and 1696Mi without earlier peaks');
+  expect(text).toContain(`{workload: shop/orders, skip: [${day}], reason: one-off}`);
+  expect(text).not.toMatch(/too small|not worth/);
+});
+
+test("the first screen and the workload's chart show that peak", async () => {
+  expect(await words('review')).toMatch(
+    /Needs a decision shop\/orders 4096Mi stays 37% 1696Mi would do, but it used 3400Mi/,
+  );
+  expect(await words('shop/orders')).toMatch(new RegExp(`earlier \\S 3400Mi on ${day} 7 days`));
+});
+
+test('the report begins with a page for a manager, and the pull request has each fact once', async () => {
+  const report = await run(['review', '-o', 'markdown']);
+  expect(report.match(/^## .*/gm)?.slice(0, 3)).toEqual([
+    '## What can be saved',
+    '## What is at risk, judging by the last 7 days',
+    '## Open decisions',
+  ]);
+  const request = await run(['review', '--keep-limits', '--write', repositoryWith(manifests)]);
+  expect(request).toMatch(/\| an earlier peak \(4\.3 GiB ready\) \| their owners decide \|/);
+  expect(request).toMatch(peak);
+  expect(report.split(/\s+/).length).toBeLessThan(1400);
+  expect(request.split(/\s+/).length).toBeLessThan(650);
+});
+
+describe('the service', () => {
+  async function serve(store: string) {
+    const service = await startServiceAt(nowMs, prometheus.url, [`--prometheus.selector=store="${store}"`]);
+    onTestFinished(() => service.stop());
+    const planOf = async () => (await service.json<PoolList>('/api/v1/pools')).plan;
+    const plan = await vi.waitUntil(async () => ((await planOf())?.freedBytes ? planOf() : null), {
+      timeout: 120_000,
+      interval: 300,
+    });
+    return { service, plan };
+  }
+
+  test('has the same table, and its alert names the peak but advises only what is proven', async () => {
+    const { service, plan } = await serve('one');
+    expect(inMi(plan.savings)).toEqual(table);
+    const { body } = await service.get('/metrics');
+    const linesOf = (name: string, workload: string) =>
+      body
+        .split('\n')
+        .filter(
+          (line) => line.startsWith(`evictrank_workload_${name}{`) && line.includes(`workload="${workload}"`),
+        );
+    expect(linesOf('cut_info', 'cart')).toEqual([
+      expect.stringMatching(/Lower the request to 3776Mi\. It used 3400Mi .* 1696Mi without/),
+    ]);
+    expect(linesOf('advised_request_bytes', 'orders')).toEqual([]);
+    expect(linesOf('earlier_peak_bytes', 'orders')).toHaveLength(1);
+    const { advice } = await service.json<WorkloadList>('/api/v1/workloads?namespace=shop&workload=orders');
+    expect(advice).toMatchObject({
+      step: 'Decide whether it should keep 4096Mi',
+      why: expect.stringMatching(peak),
+      yaml: null,
+    });
+  });
+
+  test('says what the patches of a fleet really free, as the review does', async () => {
+    const shared = { freedBytes: mi(2 * (4096 - 2240)), addedBytes: 0 };
+    const rows = { ready: [1, 1856], busier_cluster: [1, 3520] };
+    const review = await reviewWith([], { store: 'fleet' });
+    expect([review.plan?.shared, inMi(review.savings)]).toEqual([shared, rows]);
+    expect(await run(['review', '--patch'], { store: 'fleet' })).toContain('memory: 2240Mi');
+    expect((await run(['review'], { store: 'fleet' })).replace(/\s+/g, ' ')).toMatch(
+      /share one, so they free 3\.6 ?Gi/,
+    );
+    const { plan } = await serve('fleet');
+    expect([plan.shared, inMi(plan.savings)]).toEqual([shared, rows]);
+  });
+});

@@ -7,7 +7,7 @@ import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.
 import { formatDate, hourMs } from '../../base/foundation/time.ts';
 import { capitalized, count, sentences } from '../../base/foundation/words.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import type { HeldCut } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { HeldCut, RarePeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import { earlierPeakText } from './look-back-text.ts';
 
 /** A clause, such as `it used 3400Mi on 2026-12-20 for 2 hours, which counts until 2027-01-24`. */
@@ -30,9 +30,15 @@ export function briefHeldText(cut: HeldCut): string {
 }
 
 /** A clause with the exception that answers the question. */
-export function skipStep({ cluster, namespace, name }: WorkloadKey, days: string): string {
+function skipStep({ cluster, namespace, name }: WorkloadKey, days: string): string {
   const place = cluster ? `, cluster: ${JSON.stringify(cluster)}` : '';
   return `if it won't return, add to review.exception: {workload: ${namespace}/${name}${place}, skip: [${days}], reason: one-off}`;
+}
+
+/** The same for the days of a rare peak. */
+export function rarePeakSkipStep(workload: WorkloadKey, { peakHours }: RarePeak): string {
+  const days = peakHours.toSorted((a, b) => a - b).map((hour) => formatDate((hour - 1) * hourMs));
+  return skipStep(workload, [...new Set(days)].join(', '));
 }
 
 function heldStepText({

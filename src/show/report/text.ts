@@ -6,6 +6,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { sentences } from '../../base/foundation/words.ts';
 import { requestRatioText, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
 import { exceptionText, unusedExceptionText } from '../../explain/sizing/exceptions.ts';
+import { measuredPeakBytes } from '../../explain/sizing/hourly-peaks.ts';
 import { decidingPeakText } from '../../explain/sizing/look-back-text.ts';
 import {
   advisedChange,
@@ -74,8 +75,10 @@ export function shortNameOf({ workload }: Pick<WorkloadReview, 'workload'>): str
   return fullName({ cluster: workload.cluster, name: `${workload.namespace}/${workload.name}` });
 }
 
-function peakRatioText({ hourly, requestBytes }: WorkloadReview): string {
-  return requestRatioText(workloadRatio({ peakBytes: hourly?.peakBytes, requestBytes }));
+function peakRatioText(review: WorkloadReview): string {
+  return requestRatioText(
+    workloadRatio({ peakBytes: measuredPeakBytes(review), requestBytes: review.requestBytes }),
+  );
 }
 
 /** Returns the ratio for a row that also shows the request. */
@@ -128,7 +131,7 @@ export function columnsOf(review: ScopedReview): readonly Column<WorkloadReview>
     { title: 'Workload', isName: true, text: nameOf, shortText: ({ workload }) => shortNameOf({ workload }) },
     { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
     { title: 'Request', align: 'right', text: ({ requestBytes }) => mebibytes(requestBytes) },
-    { title: 'Peak', align: 'right', dropOrder: 9, text: ({ hourly }) => mebibytes(hourly?.peakBytes) },
+    { title: 'Peak', align: 'right', dropOrder: 9, text: (one) => mebibytes(measuredPeakBytes(one)) },
     { title: 'Ratio', align: 'right', text: peakRatioText, shortText: shortRatioText },
     { title: 'Time over', align: 'right', dropOrder: 6, text: timeOverCell },
     { title: 'OOM kills', align: 'right', dropOrder: 7, text: ({ oomKills }) => String(oomKills ?? '?') },

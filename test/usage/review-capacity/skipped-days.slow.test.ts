@@ -1,4 +1,7 @@
 /** Days that an owner skips don't count for a workload's amounts, and all others do. Ratios stay as they were measured. */
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
 import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
@@ -41,6 +44,10 @@ const stories: Record<string, [ContainerSpec, skip: string]> = {
     { ...oversized(), restarts: [{ atMs: midnight(11) + 12 * hourMs, reason: 'OOMKilled' }] },
     day(11),
   ],
+  'just-killed': [
+    { ...oversized(), restarts: [{ atMs: midnight(2) + 12 * hourMs, reason: 'OOMKilled' }] },
+    day(2),
+  ],
   runaway: [{ request: mi(1024), usage: usageOf(790, [2, 12, 6000]) }, day(2)],
   'all-skipped': [oversized(), `${day(15)}/${day(0)}`],
 };
@@ -68,7 +75,7 @@ const amountOf = (review: ReviewJson, name: string) =>
   Number(rowOf(review, name)?.recommendedRequestBytes) / mi(1);
 
 beforeAll(async () => {
-  const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: gi(64) }], pods });
+  const cluster = clusterOf({ nowMs, nodes: [{ name: 'n1', capacityBytes: gi(128) }], pods });
   const period = { startMs, endMs: nowMs, usageStepMs: 4 * minuteMs };
   prometheus = await remembering(await startPrometheusWith(seriesOf(cluster, period)));
   plain = JSON.parse(await run('review', '-o', 'json'));
@@ -87,9 +94,22 @@ test.each(['month-end', 'day-before'])('%s still covers the hour next to its ski
   expect(amountOf(skipping, name)).toBeLessThan(3200);
 });
 
-test('a skipped day answers the question about a rare peak', () => {
-  expect(rowOf(plain, 'runaway')?.status).toBe('needs_decision');
-  expect(rowOf(skipping, 'runaway')?.status).toBeNull();
+test.each([
+  ['runaway', null],
+  ['earlier', 'ready'],
+])('the exception that the question about %s prints answers it', async (name, status) => {
+  expect(rowOf(plain, name)?.status).toBe('needs_decision');
+  const [entry] = /\{workload: .*?\}/.exec(await run(`shop/${name}`)) ?? [];
+  const answered = JSON.parse(await run('review', '-o', 'json', `--review.exception=${entry}`));
+  expect(rowOf(answered, name)?.status).toBe(status);
+});
+
+test('a kill on a skipped day of the window is shown, and neither raises nor lowers the request', () => {
+  expect(rowOf(skipping, 'just-killed')).toMatchObject({
+    oomKills: 1,
+    plannedRequestBytes: null,
+    killFixRequestBytes: null,
+  });
 });
 
 test('nothing is advised if all days are skipped', () => {
@@ -97,8 +117,27 @@ test('nothing is advised if all days are skipped', () => {
 });
 
 test('peaks and ratios stay as they were measured', async () => {
+  const peaks = ({ workloads }: ReviewJson) =>
+    Object.fromEntries(workloads.map((one) => [one.workload, one.peakBytes]));
+  expect(peaks(skipping)).toEqual(peaks(plain));
+  expect(await run('review', ...skips)).toMatch(/shop\/recent +6144Mi +→ \d+Mi +85%/);
   expect(await run('pods', '-o', 'json', ...skips)).toBe(await run('pods', '-o', 'json'));
   expect(await run('shop/recent', ...skips)).toContain('It peaked at 5200Mi, 85% of its request.');
+});
+
+test('a snapshot lowers nothing once its skipped days count again', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-'));
+  const file = join(folder.path, 'snapshot.json');
+  await run('snapshot', file, ...skips);
+  const reviewWith = async (...flags: string[]): Promise<ReviewJson> =>
+    JSON.parse(await commandOutput(nowMs, ['review', '-o', 'json', '--snapshot', file, ...flags]));
+  const { peakBytes, recommendedRequestBytes, exception } = rowOf(skipping, 'recent') ?? {};
+  expect(rowOf(await reviewWith(), 'recent')).toMatchObject({
+    peakBytes,
+    recommendedRequestBytes,
+    exception,
+  });
+  expect(rowOf(await reviewWith(skips[0] ?? ''), 'recent')?.recommendedRequestBytes).toBeNull();
 });
 
 test('the service advises the same, and exports the measured ratio', async () => {

@@ -9,8 +9,9 @@ import { largeRaiseCommand, noteFor } from '../../../explain/advice/remedies/rev
 import { peakName } from '../../../explain/advice/words/peak-name.ts';
 import { spanText } from '../../../explain/dangers/wording.ts';
 import { containerChangesText, podTotalText } from '../../../explain/sizing/container-text.ts';
+import { exceptSkippedDays } from '../../../explain/sizing/exceptions.ts';
 import { killedNeedBytes } from '../../../explain/sizing/gate.ts';
-import { heldCutSentences } from '../../../explain/sizing/held-cut.ts';
+import { heldCutSentences, rarePeakSkipStep } from '../../../explain/sizing/held-cut.ts';
 import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { coveredDaysText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
@@ -101,7 +102,8 @@ export function ownerQuestionOf(
   const safeguard = isUnlimited && (largeRaise ? onlyLimitHelps : limitWouldHelp);
   const placeNote = snapshot.plan?.get(workloadKeyText(summary.workload))?.placeNote;
   const place = placeNote && noteSentence(placeNote);
-  const note = sentences(stepText(question), place, safeguard).join(' ');
+  const skip = summary.rarePeak && !largeRaise && rarePeakSkipStep(summary.workload, summary.rarePeak);
+  const note = sentences(stepText(question), place, safeguard, skip && noteSentence(skip)).join(' ');
   return {
     step: `Decide how much ${name} should request`,
     requestBytes: largeRaise?.requestBytes,
@@ -345,7 +347,7 @@ function recommendationReason(
   const { peakBytes, medianBytes } = hourly;
   if (bytes < peakBytes) return undefined;
   const covered = bytes < (summary.requestBytes ?? 0) ? `, and covers ${coveredDaysText(summary)}` : '';
-  const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}${covered}`;
+  const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}${covered || exceptSkippedDays(summary)}`;
   if (byDefaultRules.isMarginForKills) return `${sum}. OOM kills widen the margin`;
   if (requestMargin !== 'auto') return sum;
   if (hourly.runDays !== undefined) return `${sum}. A job gets the widest margin`;

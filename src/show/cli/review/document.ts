@@ -3,6 +3,7 @@
 import { compareText } from '../../../base/foundation/text.ts';
 import { formatDate } from '../../../base/foundation/time.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
+import { measuredPeakBytes } from '../../../explain/sizing/hourly-peaks.ts';
 import { abstentions } from '../../../explain/sizing/recommendation.ts';
 import type { NodePool } from '../../../plan/placement/node-pools.ts';
 import type { ScopedReview } from '../../../plan/review/choice.ts';
@@ -32,7 +33,7 @@ const fields = {
   workload: ({ workload }) => workload.name,
   replicas: ({ replicas }) => replicas,
   requestBytes: ({ requestBytes }) => requestBytes ?? null,
-  peakBytes: ({ hourly }) => hourly?.peakBytes ?? null,
+  peakBytes: (one) => measuredPeakBytes(one) ?? null,
   p99Bytes: ({ hourly }) => hourly?.p99Bytes ?? null,
   p95Bytes: ({ hourly }) => hourly?.p95Bytes ?? null,
   timeOverRequestRatio: ({ hourly }) => hourly?.timeOverRequestRatio ?? null,
@@ -155,7 +156,9 @@ export function reviewCsv(
       exception: exceptionText(one) ?? null,
       ...planFields(entryOf(one, review)),
       peakRequestRatio:
-        one.hourly && one.requestBytes ? Number((one.hourly.peakBytes / one.requestBytes).toFixed(3)) : null,
+        one.hourly && one.requestBytes
+          ? Number(((measuredPeakBytes(one) ?? 0) / one.requestBytes).toFixed(3))
+          : null,
       rank: earliestPlace(one.pods).rank ?? null,
       team: teamOf?.(one.workload) ?? null,
       pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),

@@ -6,6 +6,7 @@ import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences, windowName } from '../../../base/foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
 import { countedPods, isIdleAllDay, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
+import { exceptSkippedDays } from '../../../explain/sizing/exceptions.ts';
 import { heldCutSentences } from '../../../explain/sizing/held-cut.ts';
 import { coverageText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { ordinaryEntry, type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
@@ -251,7 +252,8 @@ function columnsFor({ plan, edited }: PullRequest, hasClusters: boolean): readon
     {
       title: 'Peak',
       align: 'right',
-      text: ({ review }) => (review.hourly ? formatMebibytes(review.hourly.peakBytes) : '?'),
+      text: ({ review }) =>
+        review.hourly ? `${formatMebibytes(review.hourly.peakBytes)}${exceptSkippedDays(review)}` : '?',
     },
     { title: 'Pods', align: 'right', text: ({ review }) => String(countedPods(review)) },
     {

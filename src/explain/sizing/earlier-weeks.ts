@@ -8,20 +8,21 @@ import { limitAtKill, type Past, todaysNeeds } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import { countRunDays } from './hourly-peaks.ts';
-import type { Margin } from './margin.ts';
-import { coveringBytes } from './recommendation.ts';
 import { type CountedTemplate, countsAt } from './todays-containers.ts';
 
 export interface PeakSearch extends Pick<Past, 'period' | 'killsOf'> {
   readonly covered: readonly CountedTemplate[];
   /** The workload's own cluster. */
   readonly cluster: string | undefined;
-  readonly margin: Margin;
+  /** False if one container has always used all of the pod's memory. */
+  readonly hasContainers: boolean;
   /** Whether the window's own figures have a pod's peak already. */
   isInWindow(hour: number, bytes: number): boolean;
 }
 
-interface Peak extends EarlierPeak {
+interface Peak {
+  readonly peakBytes: number;
+  readonly isOfKill?: true;
   readonly hour: number;
   readonly from: CountedTemplate;
 }
@@ -29,9 +30,9 @@ interface Peak extends EarlierPeak {
 /** The hours of a peak are those above this share of it. */
 const peakShare = 0.9;
 
-/** Of the peaks of the pod and of each container, it returns those that need the highest amount. */
+/** Returns the highest peak of the pod, and of each container. */
 export function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
-  const { covered, period, margin, isInWindow } = search;
+  const { covered, period, isInWindow } = search;
   const { ofTemplates, hours, containerHours } = todaysNeeds(covered, period);
   const isEarlier = hours.map((bytes, i) => bytes >= 0 && !isInWindow(period.first + i, bytes));
   const earlierOf = (all: readonly number[]): number[] => all.map((bytes, i) => (isEarlier[i] ? bytes : 0));
@@ -46,20 +47,18 @@ export function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
     const bytes = others.reduce((sum, [, own]) => sum + (own[kill.hour - period.first] || 0), 0);
     return { ...kill, peakBytes: kill.peakBytes + bytes };
   });
-  const peak = neediest(
-    [...sampled, ...ofKilledPods].sort((a, b) => a.hour - b.hour),
-    margin,
-  );
+  // Of equal peaks, the newest is named.
+  const peak = [...sampled, ...ofKilledPods]
+    .sort((a, b) => a.peakBytes - b.peakBytes || a.hour - b.hour)
+    .at(-1);
   if (peak === undefined) return {};
   const containers = new Map<string, EarlierPeak>();
-  for (const [name, own] of containerHours()) {
-    const ofKills = kills.filter((kill) => kill.name === name);
-    const { peakBytes = 0, isOfKill } =
-      neediest<EarlierPeak>([{ peakBytes: highest(earlierOf(own)) }, ...ofKills], margin) ?? {};
+  for (const [name, own] of search.hasContainers ? containerHours() : []) {
     // A container that was added since needs what it has used in the window.
     const isAdded = covered.some(({ changes }) => changes.added.includes(name));
-    const bytes = isAdded && !isOfKill ? highest(own) : peakBytes;
-    if (bytes > 0) containers.set(name, { peakBytes: bytes, isOfKill });
+    const killBytes = highestOf(kills.filter((kill) => kill.name === name));
+    const peakBytes = Math.max(highest(isAdded ? own : earlierOf(own)), killBytes ?? 0);
+    if (peakBytes > 0) containers.set(name, { peakBytes, killBytes });
   }
   const { peakBytes, hour, isOfKill, from } = peak;
   const { cluster, creator } = from.template.spec;
@@ -70,16 +69,13 @@ export function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
     ...(isOfKill && { isOfKill }),
     ...(isDated && hoursAround(hours, hour, period)),
     ...(cluster !== search.cluster && { cluster: cluster ?? '' }),
-    containers,
+    ...(kills.length > 0 && { killBytes: highestOf(ofKilledPods) }),
+    ...(containers.size > 0 && { containers }),
   };
 }
 
-/** Of equal peaks, the last is returned. */
-function neediest<One extends EarlierPeak>(peaks: readonly One[], margin: Margin): One | undefined {
-  const byNeed = (a: One, b: One): number =>
-    coveringBytes(a, margin) - coveringBytes(b, margin) || a.peakBytes - b.peakBytes;
-  return peaks.toSorted(byNeed).at(-1);
-}
+const highestOf = (peaks: readonly Peak[]): number | undefined =>
+  highest(peaks.map(({ peakBytes }) => peakBytes)) || undefined;
 
 /** A kill counts as a peak at its limit. Without a limit, only the samples count. */
 function killsIn({ covered, period, killsOf }: PeakSearch): (Peak & { readonly name: string })[] {

@@ -14,7 +14,6 @@ import type { PodHistory } from '../../rank/ledger/pod-history.ts';
 import type { RolloutKills } from '../../rank/ranking/workload-size.ts';
 import type { GateFacts } from './gate.ts';
 import type { LeakTrend } from './leaks.ts';
-import type { Margin } from './margin.ts';
 import type { RevisionNotes } from './rollbacks.ts';
 
 export type { KilledContainer };
@@ -72,7 +71,6 @@ export interface EarlierPast {
   readonly unowned: readonly EarlierTemplate[];
   /** Older hours don't count, but show how a usage began. */
   readonly firstHour: number;
-  readonly margin: Margin;
 }
 
 /** The past of a workload. Each array has one entry per hour of the window, oldest first; NaN = no data. Undefined is unknown. */

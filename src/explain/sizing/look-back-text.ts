@@ -10,10 +10,11 @@ import { type Recommendation, recommendRequest } from './recommendation.ts';
 type Looked = Pick<SizingFacts, 'lookBack' | 'hourly'> & Pick<ExceptedFacts, 'exception'>;
 
 /** Such as `3400Mi on 2026-12-18`. */
-export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster, isOfKill }: LookBack): string {
+export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster, isOfKill, killBytes }: LookBack): string {
   const place = cluster === undefined ? '' : cluster === '' ? ', without a cluster label' : ` in ${cluster}`;
   const amount = formatMebibytes(peakBytes);
-  return `${isOfKill ? `up to ${amount} in an OOM kill` : amount} on ${formatDate(atMs)}${place}`;
+  const other = killBytes && !isOfKill ? ` (and up to ${formatMebibytes(killBytes)} in an OOM kill)` : '';
+  return `${isOfKill ? `up to ${amount} in an OOM kill` : amount} on ${formatDate(atMs)}${place}${other}`;
 }
 
 /** Such as `4700Mi on 2026-12-30, over its request of 2048Mi`, for a job that had no run in the window. */

@@ -126,27 +126,27 @@ export function limitAfterKill(limitBytes: number, margin: Margin): number {
 }
 
 /** An earlier peak gets the margin of a flat line. A kill keeps its wide one, because its need is still unknown. */
-export function coveringBytes({ peakBytes, isOfKill }: EarlierPeak, margin: Margin): number {
-  if (isOfKill) return limitAfterKill(peakBytes, margin);
-  return withMargin(peakBytes, margin, { observedHours: 24, medianBytes: peakBytes });
+export function coveringBytes({ peakBytes, killBytes }: EarlierPeak, margin: Margin): number {
+  const flatBytes = withMargin(peakBytes, margin, { observedHours: 24, medianBytes: peakBytes });
+  return Math.max(flatBytes, killBytes ? limitAfterKill(killBytes, margin) : 0);
 }
 
 /** The least that an earlier peak leaves of an amount. It raises nothing. */
 export function earlierFloorBytes(
-  { peakBytes, isOfKill }: Partial<Pick<LookBack, 'peakBytes' | 'isOfKill'>> = {},
+  { peakBytes, killBytes }: Pick<LookBack, 'peakBytes' | 'killBytes'> = {},
   todayBytes: number | undefined,
   margin: Margin,
 ): number {
-  return peakBytes ? Math.min(todayBytes ?? 0, coveringBytes({ peakBytes, isOfKill }, margin)) : 0;
+  return peakBytes ? Math.min(todayBytes ?? 0, coveringBytes({ peakBytes, killBytes }, margin)) : 0;
 }
 
 /** What the earlier weeks ask for. Only a limit that kills its container is raised for them. */
 function earlierNeedBytes(facts: SizingFacts, hourly: HourlyPeaks): number {
   const { lookBack, requestBytes, margin, sparedBytes = 0 } = facts;
-  const { peakBytes = 0, isOfKill, killedPeakBytes } = lookBack ?? {};
+  const { peakBytes = 0, killBytes, killedPeakBytes } = lookBack ?? {};
   if (killedPeakBytes) return coveringBytes({ peakBytes: killedPeakBytes }, margin) + sparedBytes;
   if (wasKilled(facts)) return 0;
-  return isOfKill || peakBytes > hourly.peakBytes ? earlierFloorBytes(lookBack, requestBytes, margin) : 0;
+  return killBytes || peakBytes > hourly.peakBytes ? earlierFloorBytes(lookBack, requestBytes, margin) : 0;
 }
 
 type Proposal = Extract<Recommendation, { readonly abstention: undefined }>;

@@ -264,25 +264,24 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     revisions: notesFor(hours.lastIndexOf(highest(hours))),
     hasUnplacedUsage: covered !== counted,
     templates: detached,
-    lookBack({ read, unowned, firstHour, margin }) {
+    lookBack({ read, unowned, firstHour }) {
       // Without other hours, the verdict on the window stands.
       const whole = read.length === 0 ? past : joinedPast(past, [...read, ...detached()], firstHour);
       const owned = whole === past ? covered : countPast(whole).covered;
       const named = unowned.map((template) => ({ template, changes: compareContainers(template, current) }));
       const period = { first: firstHour, last: window.last };
-      const { containers, ...peak } = findEarlierPeaks({
+      const peaks = findEarlierPeaks({
         covered: [...owned, ...withoutHours(named, skipped)],
         period,
         killsOf: whole.killsOf,
         cluster: workload.cluster,
-        margin,
+        hasContainers: splitInto(counted, current) !== undefined,
         isInWindow: (hour, bytes) =>
           hour > window.first + leavingHours && bytes <= (hours[hour - window.first] ?? 0),
       });
       return {
         days: daysWithData([...whole.all, ...unowned], period),
-        ...peak,
-        ...(containers && splitInto(counted, current) && { containers }),
+        ...peaks,
         ...(past.isInRuns && whole !== past && { runs: judgeRuns(owned, whole.current, period) }),
       };
     },

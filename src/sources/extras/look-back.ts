@@ -60,7 +60,6 @@ export const lookBack: SnapshotExtra<
       windowMs: 1000 * windowSeconds,
       lookBackMs: 1000 * lookBackSeconds,
       clusters: clustersIn(nodes),
-      margin: snapshot.requestMargin,
       podsOf: podLookup(candidates.length > 0 ? nodes : []),
       ledger,
       known,

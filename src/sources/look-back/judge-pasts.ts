@@ -6,7 +6,6 @@ import { groupBy } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import type { History, WorkloadHistory } from '../../explain/sizing/history.ts';
-import type { Margin } from '../../explain/sizing/margin.ts';
 import {
   hoursPerSlot,
   peakInSlot,
@@ -31,7 +30,6 @@ export interface JudgeQuestion {
   readonly timeMs: number;
   /** The first hour that counts. */
   readonly firstHour: number;
-  readonly margin: Margin;
   /** The clusters that have nodes now. */
   readonly clusters: readonly (string | undefined)[];
   podsOf(workload: WorkloadKey): readonly Pod[];
@@ -85,7 +83,7 @@ function judge(
   past: FoundPast,
   history: WorkloadHistory,
   kept: readonly EarlierTemplate[],
-  { timeMs, firstHour, margin }: JudgeQuestion,
+  { timeMs, firstHour }: JudgeQuestion,
 ): Verdict {
   const { summary, seenHour, mayHaveKills } = past;
   const { workload } = summary;
@@ -109,7 +107,6 @@ function judge(
       read: withoutNeighbors(read, workload, seenHour),
       unowned: unownedTemplates(peaks, read, { namespace: workload.namespace, lastHour }),
       firstHour,
-      margin,
     }),
     ...(formerClusters.length > 0 && { formerClusters }),
   };

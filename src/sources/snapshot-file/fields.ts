@@ -144,7 +144,7 @@ export const sameFields = {
   ],
   otherDays: ['peakHour', 'peakBytes', 'typicalPeakBytes', 'requestBytes'],
   fewPods: ['highPods', 'pods', 'peakBytes', 'otherPeakBytes'],
-  lookBack: ['days', 'peakBytes', 'atMs', 'isOfKill', 'peakHours', 'killedPeakBytes', 'runs'],
+  lookBack: ['days', 'peakBytes', 'atMs', 'isOfKill', 'killBytes', 'peakHours', 'killedPeakBytes', 'runs'],
   rarePeak: ['peakHours', 'coveringRequestBytes', 'hitLimit', 'isUnlimited', 'fitsLimit'],
   leak: ['growthBytesPerHour', 'resets'],
   priority: ['priority', 'priorityClass', 'pods'],

@@ -375,6 +375,7 @@ export interface StoredWorkload {
         readonly atMs?: Amount;
         readonly isOfKill?: true | undefined;
         readonly peakHours?: Amount;
+        readonly killBytes?: Amount;
         readonly killedPeakBytes?: Amount;
         readonly runs?: StoredRuns | undefined;
       }

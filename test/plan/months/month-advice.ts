@@ -140,7 +140,6 @@ async function summaryAt(
     ledger,
     timeMs,
     firstHour: zero + first,
-    margin: 'auto' as const,
     clusters: [undefined],
     podsOf: () => [pod],
   };

@@ -70,7 +70,7 @@ const pods = [
   ...releases(
     'kills/fixed',
     [40, 210, { request: mi(512), limit: mi(512), restarts: killed(10, 9.5) }],
-    [9, 210, { request: mi(2048), limit: mi(4096) }],
+    [9, surge(210, 700, 8), { request: mi(2048), limit: mi(4096) }],
   ),
   release('kills/store', 0, {
     hash: hashes[0] ?? '',
@@ -154,6 +154,11 @@ test.each([
   ['a restart long after a kill', 'kills/probed', 576],
 ])('%s gives %s a request of %i', (_what, id, want) => {
   expect(rowOf(id)?.recommendedRequestBytes).toBe(mi(want));
+});
+
+test('a higher sample after a kill is the peak, and the kill still decides the amount', async () => {
+  expect(rowOf('kills/fixed')?.lookBack?.peakBytes).toBeGreaterThanOrEqual(mi(700));
+  expect(await run('kills/fixed')).toContain('(and up to 512Mi in an OOM kill)');
 });
 
 test('five weekly runs prove a lower request', () => {

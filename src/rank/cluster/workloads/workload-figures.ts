@@ -126,15 +126,15 @@ export type MissingEvidence =
 
 export interface EarlierPeak {
   readonly peakBytes: number;
-  /** Set if the peak is not a sample, but the limit at an OOM kill. */
-  readonly isOfKill?: true | undefined;
+  /** The highest of the peaks that are a limit at an OOM kill. */
+  readonly killBytes?: number | undefined;
 }
 
 /** What counts of a workload's past in addition to the window's figures. See explain/sizing/earlier-weeks.ts. */
-export interface LookBack {
+export interface LookBack extends Pick<EarlierPeak, 'killBytes'> {
   /** How many days a lower request covers, including the window. */
   readonly days: number;
-  /** The usage of one pod with today's containers that needs the highest request, and about when that was. */
+  /** The highest usage of one pod with today's containers, and about when that was. */
   readonly peakBytes?: number | undefined;
   readonly atMs?: number | undefined;
   /** Set if the peak is not a sample, but the limit at an OOM kill. */

@@ -69,6 +69,14 @@ test.each<[Change, string]>([
   [{ busiest: undefined }, 'enough memory is unknown'],
   [{ removal: { ...none, limit: { kind: 'short_history' } } }, 'removed from general is unknown'],
   [{ spareNodes: 1 }, 'Keep all nodes'],
+  [
+    { spareNodes: 1, removal: { ...none, limit: { kind: 'unknown_driver' } } },
+    'removed from general is unknown. Spare nodes: 1.',
+  ],
+  [
+    { spareNodes: 1, plannedSpareNodes: 2, removal: { ...none, limit: { kind: 'unknown_driver' } } },
+    'removed from general is unknown. Spare nodes: 1 now, and 2 after the changes.',
+  ],
   [{ spareNodes: 0, peakRatio: 0.95 }, 'Memory is short in general'],
   [
     { spareNodes: undefined, spareLimit: { kind: 'unknown' }, removal: undefined },

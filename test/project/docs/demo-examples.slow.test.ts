@@ -80,7 +80,7 @@ async function outputOf(command: string, columns: number): Promise<string> {
   onTestFinished(() => session.end());
   const inRepository = (folder: string): string =>
     join(repositoryWith({ [`${folder}/fraud-scorer.yaml`]: manifest }), folder);
-  const words = command.split(' ').filter((word) => word !== '');
+  const words = (command.match(/(?:'[^']*'|[^ '])+/g) ?? []).map((word) => word.replaceAll("'", ''));
   const { stdout, stderr } = await session.run(
     ...words.map((word, i) => (words[i - 1] === '--write' ? inRepository(word) : word)),
   );

@@ -67,6 +67,15 @@ test.each([
   expect(inMi((await reviewWith([flag])).savings)).toEqual({ ...rest, ready });
 });
 
+test('the row earlier_peak moves to "ready" with the exceptions that the questions print', async () => {
+  const entries = (await words('review', '--verbose')).match(/\{workload: .*?\}/g) ?? [];
+  expect(entries).toHaveLength(2);
+  const { earlier_peak: moved, ...rest } = table;
+  const ready = [table.ready[0] + moved[0], table.ready[1] + moved[1]];
+  const { savings } = await reviewWith(entries.map((entry) => `--review.exception=${entry}`));
+  expect(inMi(savings)).toEqual({ ...rest, ready });
+});
+
 test('with --limits, the Guaranteed workload is ready too, and the sum stays', async () => {
   const { savings, workloads } = await reviewWith(['--limits']);
   expect(workloads.find(({ workload }) => workload === 'cache')).toMatchObject({

@@ -26,7 +26,9 @@ describe('the series of the demo', () => {
   const written = labelsByMetric(seriesOf(cluster, { ...range, hasResourceMetrics: true }));
 
   test.each([...recorded])('have the labels that %s has in a real cluster', (metric, labels) => {
-    expect([...labels].filter((label) => !written.get(metric)?.has(label))).toEqual([]);
+    // The recording is of kube-state-metrics 2.19, and the demo of 2.21, which dropped this label.
+    const dropped = metric.startsWith('kube_pod_init_container_resource_') ? ['node'] : [];
+    expect([...labels].filter((label) => !written.get(metric)?.has(label))).toEqual(dropped);
   });
 
   test('can come from a scheduler scraped without honor_labels', () => {

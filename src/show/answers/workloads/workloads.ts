@@ -113,13 +113,13 @@ const workloadRow = z.object({
     .describe(
       'The peak before the window that decides the recommended request, such as "3400Mi on 2026-12-18".',
     ),
+  ...rankCaveats.shape,
+  ...busierRow.shape,
+  ...gainRow.shape,
   lastRun: z
     .string()
     .optional()
     .describe('The peak and date of the last run, for a job that had none in the window.'),
-  ...rankCaveats.shape,
-  ...busierRow.shape,
-  ...gainRow.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 

@@ -3,6 +3,7 @@ import packageFile from '../package.json' with { type: 'json' };
 import { loadConfig } from '../src/base/config/options.ts';
 import { silentLogger } from '../src/base/foundation/logger.ts';
 import { createPrometheusClient } from '../src/base/prometheus/http-client.ts';
+import { clusterNames } from '../src/rank/cluster/names/names.ts';
 import type { Snapshot } from '../src/rank/ranking/snapshot.ts';
 import { createPodChooser } from '../src/show/service/metrics/pods-at-risk.ts';
 import { renderSnapshot } from '../src/show/service/metrics/render.ts';
@@ -50,9 +51,10 @@ export function createReplay(
       const startedAt = performance.now();
       const snapshot = await loop.refresh(timeMs);
       const lastDurationSeconds = (performance.now() - startedAt) / 1000;
+      const clusters = clusterNames(snapshot.nodes.map(({ node }) => node));
       for (const rank of loop.takeEvictedRanks()) for (const service of services) service.podEvicted(rank);
       for (const service of services)
-        service.refreshDone({ snapshot, lastOutcome: 'ok', lastDurationSeconds });
+        service.refreshDone({ snapshot: { ...snapshot, clusters }, lastOutcome: 'ok', lastDurationSeconds });
       return snapshot;
     },
     async metricsOf(snapshot, setting) {

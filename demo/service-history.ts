@@ -11,8 +11,8 @@ import { createReplay } from './replay.ts';
 
 /** A refresh is scraped `length` times. It has the first pace with which it ends at least `agoMs` before the present. */
 const paces = [
-  // Grafana puts the points of a week on the viewer's whole hours, which are quarter hours in UTC.
-  { agoMs: 6 * hourMs, length: 12, stepMs: 15 * minuteMs },
+  // A time range can end at any moment, and Prometheus looks back five minutes from there.
+  { agoMs: 6 * hourMs, length: 36, stepMs: 5 * minuteMs },
   { agoMs: hourMs, length: 20, stepMs: minuteMs },
 ] as const;
 const lastPace = { length: 5, stepMs: minuteMs } as const;

@@ -38,7 +38,7 @@ const roundSteps = [30, 60, 120, 300, 600, 900, 1200, 1800, 3600, 7200];
 
 const secondsOf = (duration: string): number => durationMs(duration.replace('now-', '')) / 1000;
 
-interface Queried extends Pick<Panel, 'maxDataPoints' | 'interval' | 'timeFrom'> {
+interface Queried extends Pick<Panel, 'maxDataPoints' | 'interval'> {
   readonly gridPos: { readonly w: number };
   readonly targets?: readonly Pick<Target, 'expr' | 'instant' | 'interval'>[];
 }
@@ -46,8 +46,8 @@ interface Queried extends Pick<Panel, 'maxDataPoints' | 'interval' | 'timeFrom'>
 /** What Grafana sends at each refresh for the variables, annotations and panels of a dashboard. */
 export function queriesOf(board: Board, chosen: Chosen): BoardQueries {
   const endSeconds = endMs / 1000;
-  function sentFor({ gridPos, targets = [], maxDataPoints, timeFrom, ...panel }: Queried): Query[] {
-    const rangeSeconds = secondsOf(timeFrom ?? board.time.from);
+  function sentFor({ gridPos, targets = [], maxDataPoints, ...panel }: Queried): Query[] {
+    const rangeSeconds = secondsOf(board.time.from);
     const exact = rangeSeconds / (maxDataPoints ?? gridPos.w * pixelsPerColumn);
     const rounded = roundSteps.reduce((a, b) => (Math.abs(b - exact) < Math.abs(a - exact) ? b : a));
     return targets.map(({ expr, instant, interval = panel.interval }) => {

@@ -3,6 +3,7 @@ import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
 import { nodeKey, podKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { maxHeadlines, stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
+import { column } from './columns.ts';
 import { links } from './links.ts';
 import { causes, counted, headlines, states, urgencies } from './look.ts';
 import { refIdAt } from './panels.ts';
@@ -61,7 +62,7 @@ export const evictingNodes = stat({
   description:
     'Nodes of the chosen clusters that are evicting pods now, for memory or disk. The other pickers do not apply. Click the number to see the nodes and their next pods. "None known" means that some nodes lack data.',
   noValue: 'Unknown',
-  width: 4,
+  width: 5,
   ...nodeCount,
   shown: { ...nodeCount.shown, [noneKnown]: { text: 'None known' } },
   expr: `count(${state} == ${stateNumbers.evicting}) or ${noneKnown} * group(${state} == ${stateNumbers.unknown}) or 0 * count(${state})`,
@@ -78,7 +79,7 @@ export const firstDangers = tileList({
   description:
     'By time to impact. The row "All dangers" has the others, and a step for each. Soon: usage is growing toward it, or a soft threshold is met. Any spike: so little is left that one is enough. Steady: there is nothing to do.',
   width: 14,
-  height: 7,
+  height: 8,
   expr: `sort(bottomk(${maxHeadlines}, ${minBy('cluster, text, workload_kind', newestHeadlines)}))`,
   legend: '{{cluster}} {{text}}',
   shown: headlines,
@@ -114,36 +115,34 @@ function dangerTable(title: string, matcher: string, subject: Columns): PanelBui
   const key = `cluster, kind, ${'Node' in subject ? 'node' : 'namespace, workload_kind, workload'}`;
   const read = ({ name }: { readonly name: string }, more = ''): string =>
     maxBy(`${key}${more}`, select(name, inClusters, matcher));
+  const positions = read(metrics.dangerPosition, ', cause, step');
   return table({
     title,
     description:
       'From the list that the web UI and the command line show, with the safest command that helps.',
     noValue: 'No such danger is known',
     width: 24,
-    height: 7,
-    sortBy: '#',
+    height: 9,
+    hasSentences: true,
+    sortBy: { expr: positions },
     columns: {
-      '#': { expr: read(metrics.dangerPosition, ', cause, step'), pixels: 50 },
       ...subject,
-      When: { expr: read(metrics.dangerUrgency), shown: urgencies },
-      'Time left': { expr: read(metrics.dangerTimeLeft), unit: 's', pixels: 75 },
-      Problem: { label: 'kind', shown: causes, pixels: 140 },
-      Cause: { label: 'cause' },
+      When: { expr: read(metrics.dangerUrgency), shown: urgencies, pixels: 84 },
+      'Time left': { expr: read(metrics.dangerTimeLeft), unit: 's', pixels: 80 },
+      Problem: { label: 'kind', shown: causes, pixels: 136 },
+      Cause: { label: 'cause', from: positions },
       ...('Node' in subject && {
-        'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes', pixels: 85 },
+        'It uses': { expr: read(metrics.dangerCauseBytes), unit: 'bytes' },
       }),
-      'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm', pixels: 70 },
-      Step: { label: 'step', minPixels: 195 },
+      'Last hit': { expr: `1000 * ${read(metrics.dangerLastEnd)}`, unit: 'time:HH:mm', pixels: 68 },
+      Step: { label: 'step', from: positions, isFiltered: false, pixels: 220 },
     },
   });
 }
 
 export const allDangers = [
-  dangerTable('Dangers of nodes', 'workload=""', { Node: { label: 'node', links: links.node } }),
-  dangerTable('Dangers of workloads', 'workload!=""', {
-    Workload: { label: 'workload', links: links.workload, pixels: 140 },
-    Namespace: { label: 'namespace' },
-  }),
+  dangerTable('Dangers of nodes', 'workload=""', column.node),
+  dangerTable('Dangers of workloads', 'workload!=""', column.workload),
 ];
 
 const forMemory = labeled(
@@ -160,19 +159,18 @@ export const importantPods = table({
   title: 'Important pods by nearest danger (the first 100; with compact metrics, only those at risk)',
   description:
     'The 100 important pods that are closest to an eviction or a limit. The amount is how much more of that resource can be used, at least. For disk, it needs ephemeral_storage_pod_usage. With --metrics.compact, only pods at risk are listed.',
-  noValue: 'No pod has this priority or a higher one. Lower "Minimum priority" at the top',
+  noValue: 'No pod reaches the "Minimum priority" at the top',
   width: 24,
   height: 8,
   sortBy: 'Evicted or killed after',
   columns: {
+    ...column.pod,
     'Evicted or killed after': {
       expr: `bottomk(100, ${distance} and on (${podKey}) ${select(metrics.podPriority.name, inNamespaces)} >= $priority)`,
       unit: 'bytes',
       level: 'headroom',
     },
-    Pod: { label: 'pod', links: links.pod },
-    Namespace: { label: 'namespace' },
-    Node: { label: 'node', links: links.node },
-    Signal: { label: 'cause', shown: causes },
+    ...column.node,
+    Signal: { label: 'cause', shown: causes, pixels: 136 },
   },
 });

@@ -4,11 +4,11 @@ import { maxBy, select } from '../../src/base/prometheus/promql.ts';
 import { podKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { maxEnds } from '../../src/show/service/metrics/overview-gauges.ts';
+import { column } from './columns.ts';
 import { countedEvictions, killsWithoutRestart, killsWithRestart, lastKill } from './ending-queries.ts';
 import { narrowingList } from './hidden-lists.ts';
-import { links } from './links.ts';
 import { colors, killColor } from './look.ts';
-import { hoursOfWeek, legendLine, minStep, timeSeries, week } from './panels.ts';
+import { hoursOfWeek, legendLine, minStep, timeSeries } from './panels.ts';
 import { podsIn } from './pod-names.ts';
 import { inClusters } from './queries.ts';
 import { type Columns, table } from './table.ts';
@@ -19,12 +19,18 @@ function lastTime({ name }: { readonly name: string }, key: string, matchers: st
   return {
     expr: `1000 * topk by (${key}) (1, ${seconds} > time() - $__range_s)`,
     unit: 'time:MMM D, HH:mm',
-    pixels: 125,
+    pixels: 120,
   };
 }
 
 export function endTables(matchers: string): readonly PanelBuilder[] {
-  const shared = { width: 24, height: 6, sortBy: 'When', descending: true, noValue: 'None recorded' };
+  const shared = {
+    width: 24,
+    height: 8,
+    sortBy: 'Ended',
+    descending: true,
+    noValue: 'None was recorded in the time range',
+  };
   const limits = `evictrank records the last ${maxEnds} of the last hour at each refresh. The history in its web UI has all.`;
   return [
     table({
@@ -32,11 +38,10 @@ export function endTables(matchers: string): readonly PanelBuilder[] {
       title: 'Evicted pods',
       description: `Pods that were evicted in the time range. ${limits}`,
       columns: {
-        When: lastTime(metrics.evictionTime, podKey, matchers),
-        Pod: { label: 'pod', links: links.eviction },
-        Namespace: { label: 'namespace' },
-        For: { label: 'cause', pixels: 140 },
-        Node: { label: 'node', links: links.node },
+        ...column.evictedPod,
+        Ended: lastTime(metrics.evictionTime, podKey, matchers),
+        ...column.node,
+        Signal: { label: 'cause', pixels: 136 },
       },
     }),
     table({
@@ -44,19 +49,16 @@ export function endTables(matchers: string): readonly PanelBuilder[] {
       title: 'OOM kills',
       description: `The last kill of each container in the time range. ${limits}`,
       columns: {
-        When: lastTime(metrics.killTime, `${podKey}, container`, matchers),
-        Pod: { label: 'pod', links: links.pod },
-        Namespace: { label: 'namespace' },
+        ...column.pod,
         Container: { label: 'container' },
+        Ended: lastTime(metrics.killTime, `${podKey}, container`, matchers),
         Cause: { label: 'cause' },
       },
     }),
   ];
 }
 
-/** The time line shows a week, unless the time range is an absolute one. */
-const inTimeLine = (selector: string): string =>
-  [week, '$__range'].map((range) => `max_over_time(${selector}[${range}]) > 0`).join(' or ');
+const inTimeLine = (selector: string): string => `max_over_time(${selector}[$__range]) > 0`;
 
 export const timeLineVariables = [
   narrowingList('killed_pods', 'pod', inTimeLine(lastKill(inClusters))),
@@ -70,16 +72,15 @@ export const timeLine = timeSeries({
     'From the kubelets and kube-state-metrics, so it includes the time before evictrank was installed. Kills are restarts of containers whose last end was an OOM kill. Evictions can be missing in a step in which their kubelet started.',
   noValue: 'None recorded by the kubelets or kube-state-metrics',
   width: 10,
-  height: 7,
+  height: 8,
   style: 'bars',
   lines: {
-    Evictions: `sum(${countedEvictions(inClusters, evictingKubelets, 'cluster')}) > 0`,
+    Evictions: `sum(${countedEvictions(evictingKubelets)}) > 0`,
     'OOM kills': `sum(${killsWithRestart(inClusters, podsIn('killed_pods'))})`,
     'OOM kills without restart': `sum(${killsWithoutRestart(inClusters)})`,
   },
   colorsByEnding: { Evictions: colors.bad, 'OOM kills.*': killColor },
 })
-  .timeFrom(week)
   .maxDataPoints(hoursOfWeek)
   .interval(minStep)
   .legend(legendLine('sum'));

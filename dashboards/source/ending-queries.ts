@@ -9,9 +9,8 @@ import { atEnd, inClusters, inStep } from './queries.ts';
  * A kubelet exports a signal only after its first eviction, which `increase` would miss. The node is in the label `node` or,
  * without relabeling, in `instance`.
  * @param kubelets a matcher for few targets, among them the kubelets with evictions.
- * @param key `cluster` includes the nodes that were removed before evictrank saw them.
  */
-export function countedEvictions(matchers: string, kubelets: string, key = nodeKey): string {
+export function countedEvictions(kubelets: string): string {
   const counter = select('kubelet_evictions', inClusters);
   const after = inStep('last', counter);
   const counted = [
@@ -20,8 +19,7 @@ export function countedEvictions(matchers: string, kubelets: string, key = nodeK
     `${after} - last_over_time(${counter}[15m]) >= 0`,
   ].join(' or ');
   const named = `label_replace(label_join(${counted}, "node", "/", "node", "instance"), "node", "$1$2", "node", "([^/]+)/.*|/(.+?)(:[0-9]+)?")`;
-  const watched = `last_over_time(${atEnd(`${select(metrics.nodeComplete.name, matchers)}[1h]`)})`;
-  return `${maxBy(`${nodeKey}, eviction_signal`, named)} and on (${key}) ${watched}`;
+  return maxBy(`${nodeKey}, eviction_signal`, named);
 }
 
 const containerKey = `${podNameKey}, container`;

@@ -15,7 +15,7 @@ const higherPodRatio = (matchers: string): string => workloadValue(metrics.workl
 
 /** A finite number, which Grafana can sort and name. */
 export const shownRatio = (matchers: string): string =>
-  `clamp_max(${higherPodRatio(matchers)} or ${peakOverRequest(matchers)}, ${withoutRequest})`;
+  `${higherPodRatio(matchers)} or ${peakOverRequest(matchers)} < Inf or ${withoutRequest} * group by (${workloadKey}) (${peakOverRequest(matchers)} == Inf)`;
 
 /**
  * The request that the plan advises: the one that ends OOM kills, that of the patch, or the one to set elsewhere. A refused change has none.
@@ -39,17 +39,24 @@ export function plannedRequest(matchers: string, at = (selector: string): string
 }
 
 /** The recommended raise of a workload that needs a decision, such as the first amount of the question about a large raise. */
-export function undecidedRequest(matchers: string): string {
+function undecidedRequest(matchers: string): string {
   const read = ({ name }: { readonly name: string }): string => select(name, matchers);
   const raise = `${read(metrics.workloadMemoryRecommendedRequest)} > ${read(metrics.workloadMemoryRequest)}`;
   const undecided = statusSeries(matchers, 'status="needs_decision"');
   return maxBy(workloadKey, `${raise} and ignoring (status, note) ${undecided}`);
 }
 
+/** The new request in every panel. The alert about a cut without a patch names no amount either, because its limit may be in the way. */
+export function newRequest(matchers: string): string {
+  const advised = workloadValue(metrics.workloadAdvisedRequest, matchers);
+  const raise = `${advised} >= ${workloadValue(metrics.workloadMemoryRequest, matchers)}`;
+  return `${plannedRequest(matchers)} or ${raise} or ${undecidedRequest(matchers)} unless ${advised}`;
+}
+
 /** The cut of a workload that has had no pod for a day counts as 0. */
 const frees = (matchers: string): string =>
   `on (${workloadKey}) ${select(metrics.workloadPlanChange.name, matchers)} <= 0`;
-const statusSeries = (...matchers: readonly string[]): string =>
+export const statusSeries = (...matchers: readonly string[]): string =>
   anyOf([metrics.workloadPlanStatus, metrics.workloadIdlePlanStatus], ...matchers);
 
 /** One status for each workload, also while replicas disagree. */
@@ -57,14 +64,12 @@ const onePerWorkload = (vector: string, labels = 'status, note'): string =>
   `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, ${labels}`, vector)})`;
 
 /** With a key of `statuses` in the label `status`. */
-export function planStatus(matchers: string): string {
+export function planStatus(matchers: string, labels = 'status'): string {
   const renamed = (vector: string, to: string): string =>
     `label_replace(${vector}, "status", "${to}", "status", "ready")`;
   const direction = `${renamed(`${statusSeries(matchers)} and ${frees(matchers)}`, 'lower')} or ignoring (status) ${statusSeries(matchers)}`;
-  return onePerWorkload(renamed(direction, 'raise'), 'status');
+  return onePerWorkload(renamed(direction, 'raise'), labels);
 }
-
-export const planNote = (matchers: string): string => onePerWorkload(statusSeries(matchers), 'note');
 
 export const isReady = (status: string): boolean => status === 'raise' || status === 'lower';
 

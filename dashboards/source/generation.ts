@@ -5,10 +5,23 @@ import { service } from './boards/service.ts';
 import { oneWorkload } from './boards/workload.ts';
 import { workloads } from './boards/workloads.ts';
 
-/** With two spaces, the largest dashboard would exceed the annotation of 256 KiB that `kubectl apply` adds. */
-const indentOf = (name: string): number => (name === 'workloads' ? 1 : 2);
+/** The builders write these, although they are Grafana's defaults. */
+const defaults: Readonly<Record<string, unknown>> = {
+  allowCustomValue: true,
+  auto: false,
+  auto_count: 30,
+  auto_min: '10s',
+  showPercentChange: false,
+  percentChangeColorMode: 'standard',
+  inspect: false,
+  range: false,
+  repeatDirection: 'h',
+  transparent: false,
+};
+const withoutDefaults = (key: string, value: unknown): unknown =>
+  defaults[key] === value ? undefined : value;
 
-/** Every file below `dashboards/` with its text. */
+/** Every file below `dashboards/` with its text. A wider indent would fill the annotation of 256 KiB that `kubectl apply` adds. */
 export function generateFiles(): ReadonlyMap<string, string> {
   return new Map(
     Object.entries({
@@ -18,6 +31,6 @@ export function generateFiles(): ReadonlyMap<string, string> {
       workloads,
       workload: oneWorkload,
       'evictrank-itself': service,
-    }).map(([name, board]) => [`${name}.json`, `${JSON.stringify(board, null, indentOf(name))}\n`]),
+    }).map(([name, board]) => [`${name}.json`, `${JSON.stringify(board, withoutDefaults, 1)}\n`]),
   );
 }

@@ -23,10 +23,13 @@ import {
 import { maxBy, select } from '../../src/base/prometheus/promql.ts';
 import { importantPriority } from '../../src/explain/advice/nodes/node-state.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
+import { linkVariables } from './link-variables.ts';
 import { type Board, boards, titleOf } from './links.ts';
-import { colors, groups } from './look.ts';
+import { colors, states, workloadGroups } from './look.ts';
 import { datasource } from './panels.ts';
-import { inClusters, inNamespaces, seenWithin } from './queries.ts';
+import { noTeam } from './pickers.ts';
+import { inClusters, inNamespaces, labeled, seenWithin, stateOf } from './queries.ts';
 
 const tag = 'evictrank';
 
@@ -51,7 +54,11 @@ export function choice(
   kind: 'all' | 'one',
   range = '1h',
 ): QueryVariableBuilder {
-  const query = `query_result(${maxBy(name, seenWithin(range, [selectors].flat()))})`;
+  return picker(name, label, maxBy(name, seenWithin(range, [selectors].flat())), kind);
+}
+
+function picker(name: string, label: string, expr: string, kind: 'all' | 'one'): QueryVariableBuilder {
+  const query = `query_result(${expr})`;
   const variable = new QueryVariableBuilder(name)
     .label(label)
     .datasource(datasource)
@@ -91,24 +98,55 @@ function fixedChoice(
   );
 }
 
+/** The pickers of Workloads read a series of each workload, and its tables show only the present ones. */
+const recently = '15m';
+const teams = select(metrics.workloadTeam.name, inClusters);
+
+/** Grafana chooses the first option, and a parenthesis sorts before any name. */
+const nodeTexts = [
+  ...[stateNumbers.evicting, stateNumbers.tight].map(
+    (state) =>
+      `label_replace(${stateOf(inClusters)} == ${state}, "text", "(${states[state]?.text}) $1", "node", "(.+)")`,
+  ),
+  `label_replace(${seenWithin('$__range', [select(metrics.nodeComplete.name, inClusters)])}, "text", "$1", "node", "(.+)")`,
+].join(' or on (node) ');
+
 /** Each depends only on variables above it. */
 export const variables = {
-  cluster: choice('cluster', 'Cluster', metrics.nodeComplete.name, 'all'),
-  team: choice('team', 'Team', select(metrics.workloadTeam.name, inClusters), 'all'),
-  namespace: choice('namespace', 'Namespace', select(metrics.workloadReplicas.name, inClusters), 'all'),
-  node: choice('node', 'Node', select(metrics.nodeComplete.name, inClusters), 'one', '$__range'),
-  workload: choice('workload', 'Workload', select(metrics.workloadReplicas.name, inNamespaces), 'all'),
+  cluster: choice('cluster', 'Cluster', metrics.clusterUp.name, 'all'),
+  team: picker(
+    'team',
+    'Team',
+    `${maxBy('team', seenWithin(recently, [teams]))} or ${labeled(`group(${teams})`, 'team', noTeam)}`,
+    'all',
+  ),
+  namespace: choice(
+    'namespace',
+    'Namespace',
+    select(metrics.workloadReplicas.name, inClusters),
+    'all',
+    recently,
+  ),
+  node: picker('node', 'Node', maxBy('node, text', nodeTexts), 'one').regex(
+    '/node="(?<value>[^"]+)".*text="(?<text>[^"]+)"/',
+  ),
+  workload: choice(
+    'workload',
+    'Workload',
+    select(metrics.workloadReplicas.name, inNamespaces),
+    'all',
+    recently,
+  ),
   qosClass: fixedChoice(
     'qos',
-    'QoS class',
+    // With a longer label, the pickers of Workloads take a fourth line on a laptop.
+    'QoS',
     ['Guaranteed', 'Burstable', 'BestEffort'].map((name) => [name, name]),
   ),
   group: fixedChoice(
     'group',
     'Group',
-    Object.entries(groups)
-      .filter(([id]) => id !== 'protected')
-      .map(([id, { text }]) => [text, id]),
+    Object.entries(workloadGroups).map(([id, { text }]) => [text, id]),
   ),
   priority: new TextBoxVariableBuilder('priority')
     .label('Minimum priority')
@@ -143,11 +181,8 @@ export function marks({ name, expr, text, isOnMarkedPanel }: Marks): AnnotationQ
     : annotation.filter(new AnnotationPanelFilterBuilder().exclude(false).ids([markedPanelId]));
 }
 
-/** At 1,536 × 864 pixels, Grafana's header and two lines of pickers leave this many rows of the grid. */
-export const firstScreenRows = 18;
-
-/** Grafana's menu, which is open by default, leaves this width of that screen. */
-export const screenPixels = 1236;
+/** Grafana's menu, which is open by default, leaves this width of a laptop's screen of 1,366 pixels. */
+export const screenPixels = 1066;
 
 type Rows = Readonly<Record<string, readonly Builder<Panel>[]>>;
 
@@ -157,8 +192,8 @@ interface BoardSpec {
   /** Start of the time range, e.g. `now-24h`. */
   readonly from: string;
   readonly refresh?: string;
-  /** The view of the web UI that the link at the top opens. Default: the overview. */
-  readonly pagePath?: string;
+  /** The view of the web UI that the link at the top opens. */
+  readonly pagePath: string;
   readonly variables: readonly Builder<VariableModel>[];
   readonly annotations?: readonly AnnotationQueryBuilder[];
   /** The panels above all rows. The answer to the dashboard's question must be on the first screen. */
@@ -204,22 +239,23 @@ export function layOut(spec: BoardSpec): Dashboard {
         .current({ text: 'default', value: 'default' }),
       { build: () => page },
       ...spec.variables,
+      // The dashboard of the service has no links in its panels.
+      ...(spec.board === 'service' ? [] : linkVariables(spec.from)),
     ])
     .annotations([...(spec.annotations ?? [])])
     .links([
-      new DashboardLinkBuilder('evictrank')
+      new DashboardLinkBuilder('Dashboards')
         .type(DashboardLinkType.Dashboards)
         .icon('external link')
-        .tooltip('Other evictrank dashboards, with the same variables and time range')
         .tags([tag])
-        .asDropdown(false)
+        .asDropdown(true)
         .targetBlank(false)
         .includeVars(true)
         .keepTime(true),
       new DashboardLinkBuilder('Open in evictrank')
         .type(DashboardLinkType.Link)
         .icon('bolt')
-        .url(`$page${spec.pagePath ?? ''}`),
+        .url(`$page/#/${spec.pagePath}`),
     ]);
   for (const panel of spec.answer) dashboard.withPanel(withId(panel.build()));
   for (const [row, panels] of Object.entries(spec.rows ?? {})) {

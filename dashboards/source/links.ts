@@ -26,7 +26,7 @@ const cell = (column: string): string => `\${__data.fields["${column}"]}`;
 
 /** The whole name in the clicked cell. `cell` gives the text that is shown, which may be shortened. */
 const clicked = `\${${'__value.raw'}}`;
-const shortenedColumns: readonly string[] = ['Node', 'Pod', 'Next pod'];
+const shortenedColumns: readonly string[] = ['Node', 'Pod'];
 
 /** A link can read a shortened column only if it starts there. */
 const wholeCell = (column: string): string => (shortenedColumns.includes(column) ? clicked : cell(column));
@@ -41,20 +41,19 @@ const label = (column: string): string => `\${__field.labels.${column.toLowerCas
 const encoded = (name: string, variable: string): string =>
   name === 'workload' ? variable.replace(/}$/, ':percentencode}') : variable;
 
-/**
- * To another dashboard with its own time range.
- * @param set variable → title of the column it is set from
- */
+/** link-variables.ts explains these two. */
+const chosenRange = `\${${'chosen_range:pipe'}}`;
+const anyCluster = `\${${'any_cluster:pipe'}}`;
+const kept = (name: string): string => `\${${name}:queryparam}`;
+
+/** @param set variable → title of the column it is set from */
 function toBoard(board: Board, set: Readonly<Record<string, string>>, read = wholeCell): DataLink {
-  const values = Object.entries({ datasource: null, page: null, cluster: 'Cluster', ...set }).map(
-    ([name, column]) =>
-      column === null ? `\${${name}:queryparam}` : `var-${name}=${encoded(name, read(column))}`,
+  const values = Object.entries({ ...set, cluster: 'Cluster' }).map(
+    ([name, column]) => `var-${name}=${encoded(name, read(column))}`,
   );
   const { uid, title } = boards[board];
-  return { title, url: `/d/${uid}?${values.join('&')}` };
+  return { title, url: `/d/${uid}?${[kept('datasource'), ...values].join('&')}${anyCluster}${chosenRange}` };
 }
-
-const inRange = ({ title, url }: DataLink): DataLink => ({ title, url: `${url}&\${${'__url_time_range'}}` });
 
 const ofWorkload = { namespace: 'Namespace', workload: 'Workload' };
 
@@ -78,19 +77,17 @@ const toPoolNodes: DataLink = {
 
 const toChosenClusters: DataLink = {
   title: boards.cluster.title,
-  url: `/d/${boards.cluster.uid}?${['datasource', 'page', 'cluster'].map((name) => `\${${name}:queryparam}`).join('&')}`,
+  url: `/d/${boards.cluster.uid}?${kept('datasource')}&${kept('cluster')}${chosenRange}`,
 };
 
 /** Links of names in tables and tiles. */
 export const links = {
   cluster: [toChosenClusters],
-  node: [named(inRange(toBoard('node', { node: 'Node' }))), toPage('nodes', 'Node')],
+  node: [named(toBoard('node', { node: 'Node' })), toPage('nodes', 'Node')],
   pod: [named(toPage('pods', 'Namespace', 'Pod'))],
-  pool: [{ ...inRange(toBoard('capacity', { pool: 'Pool' })), title: 'Only this pool' }, toPoolNodes],
+  pool: [{ ...toBoard('capacity', { pool: 'Pool' }), title: 'Only this pool' }, toPoolNodes],
   namespace: [toBoard('workloads', { namespace: 'Namespace' })],
   eviction: [toEviction],
-  /** From a dashboard of hours, whose time range would hide the week. */
   workload: [toBoard('workload', ofWorkload)],
-  workloadInRange: [inRange(toBoard('workload', ofWorkload))],
   workloadSeries: [toBoard('workload', ofWorkload, label)],
 } as const;

@@ -51,11 +51,17 @@ export const groups: Shown = {
   protected: { text: capitalized(groupNames.protected), color: colors.good },
 };
 
+/** A workload can also be idle. */
+export const workloadGroups: Shown = { ...groups, no_pods: { text: 'No pod now', color: colors.neutral } };
+
 export const noRequest: Shown = { 0: { text: 'None', color: colors.over } };
 
-/** Stands for the infinite ratio of a workload without a request. */
-export const withoutRequest = 1e15;
-export const ratioNames: Shown = { [withoutRequest]: { text: 'No request', color: colors.over } };
+/** These stand for the infinite ratio of a workload without a request, and for an unknown one. They sort below all ratios. */
+export const [withoutRequest, unknownRatio] = [-1, -2];
+export const ratioNames: Shown = {
+  [withoutRequest]: { text: 'No request', color: colors.over },
+  [unknownRatio]: { text: '–', color: 'text' },
+};
 
 interface CountLook {
   readonly unit: string;
@@ -140,11 +146,10 @@ export const upDown: Shown = {
   1: { text: 'up', color: colors.good },
 };
 
-/** Shows values by name, in the order of the table. With `hasFractions`, a number is named by its whole part. */
+/** Shows values by name. With `hasFractions`, a number is named by its whole part. */
 export function mappings(table: Worded, hasFractions = false): ValueMapping[] {
-  const entries = Object.entries(table).map(([value, shown], index) => [value, { ...shown, index }] as const);
-  if (!hasFractions) return [{ type: MappingType.ValueToText, options: Object.fromEntries(entries) }];
-  return entries.map(([value, result]) => ({
+  if (!hasFractions) return [{ type: MappingType.ValueToText, options: table }];
+  return Object.entries(table).map(([value, result]) => ({
     type: MappingType.RangeToText,
     options: { from: Number(value), to: Number(value) + 0.99, result },
   }));

@@ -32,9 +32,8 @@ import { type MovableQuery, upToPresent } from './queries.ts';
 export const datasource = { type: 'prometheus', uid: `\${${'datasource'}}` } as const;
 
 export const week = '7d';
-/** No series has the length of the data or marks a rank as a bound, so the descriptions say it. */
+/** No series has the length of the data, so the descriptions say it. */
 export const theWindow = 'the window (7 days by default, or less if Prometheus has less data)';
-export const rankCaveat = 'If some priorities are unknown, a rank is the earliest possible.';
 /** Points for a week. Grafana would ask for one per pixel. */
 export const hoursOfWeek = 7 * 24;
 /** A shorter step may have no scrape. */
@@ -69,6 +68,12 @@ interface CommonBuilder {
   thresholds(steps: ReturnType<typeof thresholds>): unknown;
 }
 
+/** For bytes, Grafana chooses three digits, much like the web UI. */
+export function decimalsOf(unit = 'none'): number | undefined {
+  if (unit === 'bytes') return undefined;
+  return unit === 'none' ? 0 : 1;
+}
+
 export function common<Builder extends CommonBuilder>(panel: Builder, spec: PanelSpec): Builder {
   panel.title(spec.title);
   panel.description(spec.description);
@@ -77,7 +82,8 @@ export function common<Builder extends CommonBuilder>(panel: Builder, spec: Pane
   panel.span(spec.width);
   panel.height(spec.height);
   panel.unit(spec.unit ?? 'none');
-  panel.decimals(spec.decimals ?? (spec.unit === undefined ? 0 : 1));
+  const decimals = spec.decimals ?? decimalsOf(spec.unit);
+  if (decimals !== undefined) panel.decimals(decimals);
   panel.thresholds(thresholds(spec.level ?? 'plain'));
   return panel;
 }
@@ -85,7 +91,7 @@ export function common<Builder extends CommonBuilder>(panel: Builder, spec: Pane
 export const refIdAt = (index: number): string => String.fromCharCode(65 + index);
 
 export function query(refId: string, expr: string): DataqueryBuilder {
-  return new DataqueryBuilder().datasource(datasource).refId(refId).expr(expr);
+  return new DataqueryBuilder().refId(refId).expr(expr);
 }
 
 /** A query at the end of the time range, one row per series. */
@@ -167,7 +173,7 @@ export function timeSeries({
   ...spec
 }: TimeSeries): TimeSeriesBuilder {
   // In a narrow panel, a second figure would cut off the names of pods.
-  const extremes = isHeadroom ? ['min'] : spec.width < 12 ? [] : ['max'];
+  const extremes = isHeadroom ? ['min'] : spec.width <= 12 ? [] : ['max'];
   const panel = common(new TimeSeriesBuilder(), isHeadroom ? { ...spec, level: 'belowThreshold' } : spec)
     .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Shades).fixedColor(colors.within))
     .lineWidth(style === 'area' ? 0 : 2)

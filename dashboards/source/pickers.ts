@@ -9,22 +9,26 @@ import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { anyOf, inNamespaces, ofChosenWorkloads, workloadMarks } from './queries.ts';
 import { table } from './table.ts';
 
-const inTeams = 'team=~"$team"';
 const inClasses = 'qos_class=~"$qos"';
 const inGroups = 'group=~"$group"';
 
 /** The workload and class of a pod are on its info, or with --metrics.compact on its group. */
 const podsOfClasses = anyOf([metrics.podInfo, metrics.podComparatorGroup], ofChosenWorkloads, inClasses);
 
-/** The series for the rank exists without the sizes of workloads, and the one for replicas also covers runs and static pods. */
-const teams = anyOf(
-  [metrics.workloadTeam, metrics.workloadReplicas, metrics.workloadEarliestRank],
-  inNamespaces,
-  inTeams,
-);
+/** The picker's option for the workloads without a team. */
+export const noTeam = '(no team)';
+const option = `absent(none{team="${noTeam}"})`;
+const isNoTeamChosen = `on () (label_replace(${option}, "team", "", "team", "$team") unless ${option})`;
+const ofTeam = (matcher: string): string => select(metrics.workloadTeam.name, inNamespaces, matcher);
 
-/** Keeps the workloads of the chosen teams. */
-export const ofTeams = (vector: string): string => `${vector} and on (${workloadKey}) ${teams}`;
+/** The series for the rank exists without the sizes of workloads, and the one for replicas also covers runs and static pods. */
+const workloads = anyOf([metrics.workloadReplicas, metrics.workloadEarliestRank], inNamespaces);
+
+/** Keeps the workloads of the chosen teams. @param all has at least the workloads of the vector. */
+export function ofTeams(vector: string, all = workloads): string {
+  const withoutTeam = `${all} and ${isNoTeamChosen} unless on (${workloadKey}) ${ofTeam('team!~"$team"')}`;
+  return `${vector} and on (${workloadKey}) (${ofTeam('team=~"$team"')} or ${withoutTeam})`;
+}
 
 /** The pods of the chosen teams, workloads and classes, with their class. */
 export const describedPods = `(${ofTeams(podsOfClasses)})`;
@@ -38,7 +42,7 @@ export const ofPickedPods = (vector: string, groupMatcher = ''): string =>
   `${vector} and on (${podNameKey}) ${pickedGroups(groupMatcher)} and on (${podNameKey}) ${describedPods}`;
 
 /** A workload has the class and group of its row. Static pods and the single runs of a family have no row. */
-const pickedRows = `(${ofTeams(select(metrics.workloadEarliestRank.name, ofChosenWorkloads, inClasses, inGroups))})`;
+const pickedRows = `(${ofTeams(select(metrics.workloadEarliestRank.name, ofChosenWorkloads, inClasses, inGroups), select(metrics.workloadEarliestRank.name, inNamespaces))})`;
 
 /** Applies all pickers to workloads. */
 export const ofPickedWorkloads = (vector: string): string =>
@@ -52,7 +56,5 @@ export const ofPickedAlerts = (vector: string): string =>
 export const pickedTable: typeof table = (spec) =>
   table({
     ...spec,
-    hiddenRows: [
-      `group by (${workloadKey}) ${anyOf([...workloadMarks, metrics.workloadEarliestRank], ofChosenWorkloads)} unless on (${workloadKey}) ${pickedRows}`,
-    ],
+    hiddenRows: `group by (${workloadKey}) ${anyOf([...workloadMarks, metrics.workloadEarliestRank], ofChosenWorkloads)} unless on (${workloadKey}) ${pickedRows}`,
   });

@@ -1,11 +1,11 @@
 /** The tile and charts of Workloads that count pods. They leave out the pods that are never evicted. */
-import { VisibilityMode, VizOrientation } from '@grafana/grafana-foundation-sdk/common';
-import type { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
+import { VizOrientation } from '@grafana/grafana-foundation-sdk/common';
 import { maxBy, select } from '../../src/base/prometheus/promql.ts';
 import { nodeKey, podNameKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { column } from './columns.ts';
 import { colors, counted } from './look.ts';
-import { barGauge, type PanelSpec, sinceInstall } from './panels.ts';
+import { barGauge, sinceInstall } from './panels.ts';
 import { describedPods, ofPickedPods, pickedGroups } from './pickers.ts';
 import { hasPeaks, inGroup, peakRatio, podsWithoutRequest } from './pod-sets.ts';
 import { inClusters } from './queries.ts';
@@ -27,7 +27,7 @@ export const podsOverRequest = stat({
   description:
     'Pods that now use more memory than they request, including those without a request. The kubelet evicts them first.',
   noValue: 'Unknown',
-  width: 4,
+  width: 5,
   ...counted('pod'),
   expr: countOf(maxBy(podNameKey, inGroup('exceeds_request')), hasRanks),
   level: 'anyIsOver',
@@ -40,7 +40,7 @@ const distribution = barGauge({
   description:
     'Above 100%, a pod is among the first to be evicted at its peak. Far below, it reserves memory that it never uses. Pods without a request have no ratio.',
   noValue: 'The peaks are unknown',
-  width: 10,
+  width: 14,
   height,
   bars: {
     '0–25%': { expr: countByRatio('<= 0.25'), color: colors.within },
@@ -58,55 +58,39 @@ const distribution = barGauge({
   .showUnfilled(false)
   .text(textSizes(11, 16));
 
-/** Each evictable pod has the value 1 if it is in the group, or else 0, so that a class without such pods has a count too. */
-function countByClass(group: string): string {
-  const matches = maxBy(
-    podNameKey,
-    `${pickedGroups(`group="${group}"`)} or 0 * ${pickedGroups(isEvictable)}`,
-  );
-  const pods = maxBy(`${podNameKey}, qos_class`, describedPods);
-  return `sum by (qos_class) (${pods} * on (${podNameKey}) group_left () ${matches})`;
-}
+const byClass = `count by (qos_class, group) (${maxBy(`${podNameKey}, group`, pickedGroups(isEvictable))} * on (${podNameKey}) group_left (qos_class) topk by (${podNameKey}) (1, ${maxBy(`${podNameKey}, qos_class`, describedPods)}))`;
 
 const classes = table({
   title: 'Pods by QoS class and group, now',
   description:
     'No stats means that the kubelet has no measurements. BestEffort pods request nothing, so they are always over their request. Guaranteed pods have a limit that keeps them within it. Pods that are never evicted are left out.',
   noValue: 'No ranked pod matches the choices at the top',
-  width: 7,
+  width: 10,
   height,
-  sortBy: 'Over',
+  sortBy: 'Pods',
   descending: true,
   columns: {
-    'QoS class': { label: 'qos_class', pixels: 110 },
-    Over: { expr: countByClass('exceeds_request'), level: 'anyIsOver' },
-    Within: { expr: countByClass('within_request'), level: 'anyIsWithin' },
-    'No stats': { expr: countByClass('no_stats') },
+    'QoS class': { label: 'qos_class', isFiltered: false },
+    ...column.group(byClass),
+    Pods: { expr: byClass },
   },
 });
 
 const overOnNodes = select(metrics.nodePods.name, inClusters, 'group="exceeds_request"');
 
-export function overRequestGraph(spec: Pick<PanelSpec, 'title' | 'width' | 'height'>): TimeSeriesBuilder {
-  return sinceInstall({
-    ...spec,
-    description: 'Of the pickers, only that for clusters applies. It includes the pods without a request.',
-    lines: {
-      'In the whole cluster': {
-        exprAt: (at) =>
-          `sum(${maxBy(`${nodeKey}, qos_class`, at(overOnNodes))}) or 0 * count(${at(hasPeaks)})`,
-        color: colors.over,
-      },
+export const overRequestGraph = sinceInstall({
+  title: 'Pods over request, whole cluster',
+  description: 'Of the pickers, only that for clusters applies. It includes the pods without a request.',
+  width: 24,
+  height,
+  lines: {
+    'In the whole cluster': {
+      exprAt: (at) => `sum(${maxBy(`${nodeKey}, qos_class`, at(overOnNodes))}) or 0 * count(${at(hasPeaks)})`,
+      color: colors.over,
     },
-  })
-    .fillOpacity(20)
-    .axisSoftMax(5);
-}
+  },
+})
+  .fillOpacity(20)
+  .axisSoftMax(5);
 
-/** On an axis of a week, the hour after an install would be a dot. */
-const recentTrend = overRequestGraph({ title: 'Pods over their request', width: 7, height })
-  .timeFrom('6h')
-  .hideTimeOverride(true)
-  .showPoints(VisibilityMode.Never);
-
-export const podCharts = [distribution, classes, recentTrend];
+export const podCharts = [distribution, classes];

@@ -3,10 +3,11 @@
 import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
 import { podKey, podNameKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
+import { unknownRatio } from './look.ts';
 import { evictableOf, groupOf, inClusters, inNamespaces } from './queries.ts';
 
 export const peakRatio = select(metrics.podMemoryUsageRequestRatio.name, 'basis="peak"', inNamespaces);
-export const rankNow = select(metrics.podEvictionRiskRank.name, 'basis="now"', inNamespaces);
+const rankNow = select(metrics.podEvictionRiskRank.name, 'basis="now"', inNamespaces);
 
 export const inGroup = (group: string): string => groupOf(`${inNamespaces},group="${group}"`);
 export const hasPeaks = select(metrics.podsByPeak.name, inClusters, 'up_to="1"');
@@ -19,10 +20,10 @@ const rankOrLast = `(${rankNow} or ${samePod} 1000 * ${evictableOf(inNamespaces)
 /** Once peaks are known, a pod over its request lacks a ratio only if that request is 0. Most pods have no series for the request. */
 const overWithPeaks = `(${inGroup('exceeds_request')} and on (cluster) ${hasPeaks})`;
 
-/** The value is the ratio, or negative while that is unknown. */
+/** The value is the ratio, or below `unknownRatio` while that is unknown. */
 export const podsWithRequest = maxBy(
   podKey,
-  `${peakRatio} unless ${samePod} ${inGroup('protected')} or -${rankOrLast} unless ${samePod} ${overWithPeaks}`,
+  `${peakRatio} unless ${samePod} ${inGroup('protected')} or ${unknownRatio} - ${rankOrLast} unless ${samePod} ${overWithPeaks}`,
 );
 
 /** The value is the rank. */

@@ -1,28 +1,39 @@
 /** The tables of pods on Workloads. They read only series that every pod has with --metrics.compact. */
 
-import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
-import { everyPod, nodeKey, podKey, podNameKey } from '../../src/show/alerts/promql.ts';
+import { minBy, select } from '../../src/base/prometheus/promql.ts';
+import { everyPod, nodeKey, podNameKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
-import { links } from './links.ts';
-import { colors, groups, type Shown, states } from './look.ts';
-import { rankCaveat, theWindow } from './panels.ts';
+import { column } from './columns.ts';
+import { colors, type Shown, states, unknownRatio, withoutRequest } from './look.ts';
+import { theWindow } from './panels.ts';
 import { describedPods, ofPickedPods } from './pickers.ts';
-import { podsWithoutRank, podsWithoutRequest, podsWithRequest, rankNow } from './pod-sets.ts';
-import { groupOf, inClusters, inNamespaces } from './queries.ts';
-import { type Columns, ratioColumns, table } from './table.ts';
+import { podsWithoutRank, podsWithoutRequest, podsWithRequest } from './pod-sets.ts';
+import { evictableOf, groupOf, inClusters, inNamespaces } from './queries.ts';
+import { podRanks, rankMeaning } from './ranks.ts';
+import { type Columns, table } from './table.ts';
 
 const maxPods = 1000;
 const cutOff = `the first ${maxPods.toLocaleString('en-US')}`;
 
 const among = (rows: string, vector: string): string => `${vector} and on (${podNameKey}) ${rows}`;
 
-const classes = maxBy(`${podNameKey}, qos_class`, everyPod(inNamespaces));
+/** One for each pod, also while replicas disagree. */
+const onePerPod = (label: string, vector: string): string =>
+  `topk by (${podNameKey}) (1, group by (${podNameKey}, ${label}) (${vector}))`;
 
-const labelsOf = (rows: string): string[] => [
-  among(rows, classes),
-  among(rows, maxBy(`${podKey}, group`, groupOf(inNamespaces))),
-];
+/** The class and group come with the ratio, so that an export of the first query has them. */
+function described(ratios: string, groups: string): string {
+  const withLabel = (label: string, vector: string): string =>
+    `* on (${podNameKey}) group_left (${label}) ${onePerPod(label, vector)}`;
+  return `(${ratios}) ${withLabel('qos_class', everyPod(inNamespaces))} ${withLabel('group', groups)}`;
+}
+
+const ratioColumns = (expr: string): Columns => ({
+  ...column.ratio(expr),
+  ...column.qosClass(expr),
+  ...column.group(expr),
+});
 
 /** The state is negative if it is about disk, because a plain "Evicting" would contradict the node's free memory. */
 const nodeState = minBy(
@@ -36,32 +47,19 @@ const nodeStates: Shown = {
   [-stateNumbers.tight]: { text: 'Tight (disk)', color: colors.warning },
 };
 
-/** These columns say how close a pod is to an eviction. */
-function urgencyColumns(rows: string): Columns {
-  const ofItsNode = (vector: string): string => `0 * ${rows} + on (${nodeKey}) group_left () ${vector}`;
-  return {
-    Rank: { expr: among(rows, minBy(podKey, rankNow)), pixels: 56 },
-    Node: { label: 'node', links: links.node },
-    'Node state': { expr: ofItsNode(nodeState), shown: nodeStates, pixels: 108 },
-  };
-}
+/** As a label, the state needs no query of its own, which would have to choose the pods again. */
+const stateLabel = `count_values by (${nodeKey}) ("state", ${nodeState}) or on (${nodeKey}) group by (${nodeKey}) (${select(metrics.nodeComplete.name, inClusters)})`;
 
-const urgencyMeaning = `Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. ${rankCaveat} To see further pods, use the pickers at the top.`;
+const urgencyMeaning = `Rank 1 is evicted first on its node, once that node runs out of memory. That is urgent if the node is Tight or Evicting. ${rankMeaning} To see further pods, use the pickers at the top.`;
 
 const size = { width: 24, height: 9 } as const;
-const pod = { label: 'pod', links: links.pod } as const;
-const labelColumns: Columns = {
-  Namespace: { label: 'namespace' },
-  'QoS class': { label: 'qos_class' },
-  'Group now': { label: 'group', shown: groups },
-};
 
 const highest = `topk(${maxPods}, ${ofPickedPods(podsWithRequest)})`;
 const unrequested = `bottomk(${maxPods}, ${ofPickedPods(podsWithoutRequest)})`;
 const listed = `(${highest} or ${unrequested})`;
 
-/** This value stands for the ratio of a pod without a request, and sorts it after all real ratios. */
-const noRatio = -1;
+const ratios = `clamp_min(${highest}, ${unknownRatio}) or 0 * ${unrequested} + ${withoutRequest}`;
+const rows = `${described(ratios, groupOf(inNamespaces))} * on (${nodeKey}) group_left (state) (${stateLabel})`;
 
 export const podTableTitle = `Running pods by their own memory peak / request (${cutOff})`;
 
@@ -72,22 +70,20 @@ export const podTable = table({
   noValue: 'No evictable pod matches the choices at the top',
   sortBy: 'Peak / request',
   descending: true,
-  labels: labelsOf(listed),
   columns: {
-    Pod: pod,
-    ...ratioColumns(`${highest} >= 0 or 0 * ${unrequested} + ${noRatio}`, {
-      shown: { [noRatio]: { text: 'No request', color: colors.over } },
-      fullBar: 4,
-      pixels: 131,
-    }),
-    ...labelColumns,
-    ...urgencyColumns(listed),
+    ...column.pod,
+    ...ratioColumns(rows),
+    ...column.memoryRank(among(listed, podRanks(inNamespaces, evictableOf(inNamespaces)))),
+    ...column.node,
+    'Node state': { label: 'state', from: rows, shown: nodeStates, pixels: 116 },
   },
 })
   // The id of the released panel, which links name.
   .id(112_575_136);
 
 const unranked = `topk(${maxPods}, ${among(describedPods, podsWithoutRank)})`;
+
+const groupIfAny = `${groupOf(inNamespaces)} or on (${podNameKey}) ${select(metrics.podInfo.name, inNamespaces)}`;
 
 export const unrankedTableTitle = `Pods without a rank (${cutOff}, whichever group is chosen)`;
 
@@ -96,14 +92,8 @@ export const unrankedTable = table({
   title: unrankedTableTitle,
   description:
     'The kubelet never evicts static and system-critical pods. What they use above their request gets other pods evicted. A pod without a group is on a node that lacks data. A pod of another group has a PriorityClass of unknown value: set --priority-classes. Pods without a request are not listed.',
-  noValue: 'None found',
+  noValue: 'Every chosen pod has a rank',
   sortBy: 'Peak / request',
   descending: true,
-  labels: labelsOf(unranked),
-  columns: {
-    Pod: pod,
-    ...ratioColumns(unranked),
-    ...labelColumns,
-    Node: { label: 'node', links: links.node },
-  },
+  columns: { ...column.pod, ...ratioColumns(described(unranked, groupIfAny)), ...column.node },
 });

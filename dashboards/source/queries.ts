@@ -66,18 +66,18 @@ function withOpenOrder(nodes: string): string {
   return `(${unranked} and on (${nodeKey}, group) ${ofFirst} unless on (${nodeKey}) ${select(metrics.podKernelRank.name, nodes)})`;
 }
 
-/** The pods that are first in line for the worst signal of their node. @param matchers may also choose among pods. */
-export function firstInLine(nodes: string, matchers = nodes): string {
+/** The pods that are first in line for the worst signal of their node. */
+export function firstInLine(nodes: string): string {
   const state = select(metrics.nodeState.name, nodes);
-  const inDanger = `${select(metrics.nodeDangerPod.name, matchers)} and on (${nodeKey}) ${state} <= ${stateNumbers.tight}`;
-  const calm = `${memoryRankOf(matchers)} == 1 and on (${nodeKey}) ${state} > ${stateNumbers.tight} unless on (${nodeKey}) ${withOpenOrder(nodes)}`;
+  const inDanger = `${select(metrics.nodeDangerPod.name, nodes)} and on (${nodeKey}) ${state} <= ${stateNumbers.tight}`;
+  const calm = `${memoryRankOf(nodes)} == 1 and on (${nodeKey}) ${state} > ${stateNumbers.tight} unless on (${nodeKey}) ${withOpenOrder(nodes)}`;
   return `${inDanger} or ${calm}`;
 }
 
 /** The pod that the kernel may kill instead of the first in line, if memory is the worst signal of its node. */
-export function otherVictimOf(nodes: string, matchers = nodes): string {
+export function otherVictimOf(nodes: string): string {
   const ofMemory = select(metrics.nodeState.name, nodes, 'kind="memory"');
-  return `${select(metrics.nodeOtherVictim.name, matchers)} and on (${nodeKey}) ${ofMemory}`;
+  return `${select(metrics.nodeOtherVictim.name, nodes)} and on (${nodeKey}) ${ofMemory}`;
 }
 
 /** One of the first in line for each node. */
@@ -106,6 +106,10 @@ export const inStep = (kind: 'min' | 'max' | 'last', selector: string): string =
 /** `vector` with one more label. */
 export const labeled = (vector: string, label: string, value: string): string =>
   `label_replace(${vector}, "${label}", "${value}", "", "")`;
+
+/** Appends a text to the cluster's name, which would otherwise read as the subject of the sentence that follows it. */
+export const afterCluster = (text: string, vector: string): string =>
+  `label_replace(${vector}, "cluster", "$1${text}", "cluster", "(.+)")`;
 
 /** A workload without pods has no replicas, and a new one has no peak. */
 export const workloadMarks: readonly Named[] = [metrics.workloadReplicas, metrics.workloadMemoryPeak];

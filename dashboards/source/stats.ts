@@ -89,7 +89,7 @@ export function tileList(spec: Stat): StatBuilder {
   return tile(spec)
     .justifyMode(BigValueJustifyMode.Auto)
     .orientation(VizOrientation.Horizontal)
-    .text(textSizes(15, 18));
+    .text(textSizes(13, 16));
 }
 
 /** The value of a label. Grafana does not show `noValue` in this mode, so a series has that text. */

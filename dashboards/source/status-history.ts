@@ -27,8 +27,12 @@ export function statusHistory({ queries, links, ...spec }: StatusHistory): Panel
     .fillOpacity(100)
     .legend(legendLine())
     .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Single))
+    // This drops empty answers, for which Grafana would show its own text instead of `noValue`.
+    .withTransformation({ id: 'filterFieldsByName', options: { include: { pattern: '.*' } } })
     .overrideByFieldType('number', [{ id: 'links', value: links }]);
   for (const [i, { legend, expr }] of queries.entries())
     panel.withTarget(query(refIdAt(i), expr).range().legendFormat(legend));
+  // With the builder's default, Grafana shows a pager even for one page.
+  delete panel.build().options.perPage;
   return panel;
 }

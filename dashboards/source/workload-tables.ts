@@ -1,19 +1,19 @@
-/** The open tables of workloads. They read no series of pods, so they are the same with --metrics.compact. */
+/** The two tables of workloads. They read no series of pods, so they are the same with --metrics.compact. */
 
-import { maxBy, minBy, select } from '../../src/base/prometheus/promql.ts';
+import { maxBy, select } from '../../src/base/prometheus/promql.ts';
+import { commandNote, flagNotePattern } from '../../src/explain/sizing/plan-entry.ts';
 import { nodeKey, workloadKey } from '../../src/show/alerts/promql.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
-import { peakOverRequest, plannedRequest, planStatus, undecidedRequest } from './fit-queries.ts';
-import { links } from './links.ts';
-import { colors, groups, noRequest, type Shown, statuses } from './look.ts';
+import { column, inMebibytes } from './columns.ts';
+import { newRequest, peakOverRequest, planStatus, statusSeries } from './fit-queries.ts';
+import { unknownRatio, withoutRequest } from './look.ts';
 import { theWindow } from './panels.ts';
 import { ofPickedWorkloads, pickedTable } from './pickers.ts';
 import { inClusters, inNamespaces, labeled, ofChosenWorkloads, workloadValue } from './queries.ts';
-import { type Columns, inMebibytes, ratioColumns, table, yieldingName } from './table.ts';
+import { rankMeaning, workloadRanks } from './ranks.ts';
+import { table } from './table.ts';
 
-const change = workloadValue(metrics.workloadPlanChange);
 const request = workloadValue(metrics.workloadMemoryRequest);
-const advised = workloadValue(metrics.workloadAdvisedRequest);
 const ofRunningPods = workloadValue(metrics.workloadRunningPodsRatio);
 const standings = select(metrics.workloadEarliestRank.name, ofChosenWorkloads);
 
@@ -22,50 +22,8 @@ const among = (rows: string, vector: string): string => `(${vector}) and on (${w
 /** One class and group for each workload, also while replicas disagree. */
 const oneStanding = (vector: string): string =>
   `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, qos_class, group`, vector)})`;
-export const classAndGroup = oneStanding(standings);
-const earliestRank = minBy(workloadKey, `${standings} > 0`);
-
-/** A workload that can be evicted lacks a rank if its priority is unknown. This value stands for that. */
-const openRank = 1e6;
-const canBeEvicted = select(
-  metrics.workloadEarliestRank.name,
-  ofChosenWorkloads,
-  'group=~".+_request|no_stats"',
-);
-export const shownOpenRank: Shown = { [openRank]: { text: '?', color: 'text' } };
-export const rankOrOpen = `${earliestRank} or ${openRank} * group by (${workloadKey}) (${canBeEvicted})`;
-
-const unknown: Shown = { '': { text: '–', color: 'text' } };
-export const standingColumns: Columns = {
-  'QoS class': { label: 'qos_class', shown: unknown },
-  'Group now': {
-    label: 'group',
-    shown: { ...groups, ...unknown, no_pods: { text: 'No pod now', color: colors.neutral } },
-  },
-};
-
-/** The alert about such a cut names no amount either, because its limit may be in the way. */
-const cutWithoutPatch = `(${advised} < ${request} unless ${change})`;
-
-/** @param others has the new requests that no alert advises. */
-function requestColumns(rows: string, others: string): Columns {
-  return {
-    'Pod request': { ...inMebibytes(among(rows, request)), shown: noRequest, pixels: 100 },
-    'New pod total': {
-      ...inMebibytes(among(rows, `(${advised} or ${others}) unless ${cutWithoutPatch}`)),
-      pixels: 115,
-    },
-  };
-}
-
-const workload = { label: 'workload', links: links.workloadInRange } as const;
-const source =
-  "Requests are the pod's total, including sidecars. The new one and the status are those of `evictrank review`, and are missing in the minutes after evictrank starts.";
 
 const maxWorkloads = 1000;
-
-/** These values stand for a missing ratio. */
-const [withoutRequest, notKnown] = [-1, -2];
 
 const peak = workloadValue(metrics.workloadMemoryPeak, inNamespaces);
 const standing = (...matchers: readonly string[]): string =>
@@ -80,14 +38,14 @@ const bestEffort = standing('qos_class="BestEffort"');
 const ratios = [
   knownRatios,
   each(withoutRequest, `${select(metrics.workloadMemoryRequest.name, inNamespaces)} == 0 or ${bestEffort}`),
-  each(notKnown, standing()),
+  each(unknownRatio, standing()),
 ].join(' or ');
 
 /**
  * The order of `inTableOrder`: a workload without a request is a tiny step above 100%, which grows with its peak. The join with
- * the pickers chooses the workloads. Each column repeats this, and the dashboard must stay below 256 KiB.
+ * the pickers chooses the workloads. Each column repeats this.
  */
-const places = `${knownRatios} or 1 + ${peak} / 1e18 or ${each(1 + 1e-15, bestEffort)} or ${each(notKnown, standing())}`;
+const places = `${knownRatios} or 1 + ${peak} / 1e18 or ${each(1 + 1e-15, bestEffort)} or ${each(unknownRatio, standing())}`;
 const highest = `topk(${maxWorkloads}, ${ofPickedWorkloads(`(${places})`)})`;
 
 /**
@@ -107,70 +65,57 @@ export const workloadTableTitle = `Workloads by memory peak / request in up to 7
 
 export const workloadTable = table({
   title: workloadTableTitle,
-  description: `Peak / request is the highest working set of any pod in ${theWindow}, divided by today's request. It includes replaced pods, unless the status says "Running pods only", and it is at least the ratio of each current pod. Those without a request follow the ratios above 100%, the highest peak first, but at most ${maxIdleJobs} jobs without a pod come before those that run. Those that are never evicted come last, unless no node evicts for memory. The group is Over request if any pod is over it now, and the rank is the earliest of its pods, or ? if their priority is unknown. Pods of unknown priority may be evicted earlier. Click a name for the step to take. ${source}`,
+  description: `Peak / request is the highest working set of any pod in ${theWindow}, divided by today's request. It includes replaced pods, unless the status says "Running pods only". Those without a request follow the ratios above 100%, and those that are never evicted come last. The group is Over request if any pod is over it now. ${rankMeaning} Amounts are the pod's total, including sidecars. Click a name for the new request.`,
   noValue: 'No workload matches the choices at the top',
   width: 24,
   height: 12,
   sortBy: { expr: order },
   descending: true,
   tiesBy: ['namespace', 'workload'],
-  labels: [
-    among(
-      highest,
-      `${planStatus(ofChosenWorkloads)} or on (${workloadKey}) ${labeled(ofRunningPods, 'status', 'running_pods')}`,
-    ),
-  ],
   columns: {
-    Workload: { ...workload, ...yieldingName },
-    Namespace: { label: 'namespace', ...yieldingName },
-    ...ratioColumns(among(highest, ratios), {
-      shown: {
-        [withoutRequest]: { text: 'No request', color: colors.over },
-        [notKnown]: { text: '–', color: 'text' },
-      },
-      fullBar: 4,
-      pixels: 131,
-    }),
-    ...standingColumns,
-    Rank: {
-      expr: among(highest, rankOrOpen),
-      shown: shownOpenRank,
-      pixels: 56,
-    },
-    Peak: { ...inMebibytes(among(highest, peak)), pixels: 78 },
-    ...requestColumns(
-      highest,
-      `${plannedRequest(ofChosenWorkloads)} or ${undecidedRequest(ofChosenWorkloads)}`,
+    ...column.workload,
+    ...column.ratio(among(highest, ratios)),
+    ...column.qosClass(order),
+    ...column.groupNow(order),
+    ...column.earliestRank(among(highest, workloadRanks(ofChosenWorkloads))),
+    ...column.peak(among(highest, peak)),
+    ...column.request(among(highest, request)),
+    ...column.status(
+      among(
+        highest,
+        `${planStatus(ofChosenWorkloads)} or on (${workloadKey}) ${labeled(ofRunningPods, 'status', 'running_pods')}`,
+      ),
     ),
-    Status: {
-      label: 'status',
-      shown: { ...statuses, running_pods: { text: 'Running pods only', color: colors.neutral } },
-      pixels: 140,
-    },
   },
 })
   // The id of the released panel, which links name.
   .id(913_983_890);
 
-/** A cut that needs a decision has no patch, but its alert says what it could free. */
-const freed = `((-${change} or (${request} - ${advised}) * ${workloadValue(metrics.workloadReplicas)}) > 0)`;
+const planned = statusSeries(ofChosenWorkloads);
+const notes = `label_replace(${planStatus(ofChosenWorkloads, 'status, note')}, "note", "${commandNote}", "note", "${flagNotePattern}")`;
 
-const patched = `${workloadValue(metrics.workloadPlanRequest)} or ${workloadValue(metrics.workloadMemoryRecommendedRequest)}`;
+/** A change that needs a decision is not in the patch, but its alert says what it would add or free. */
+const undecided = `(${workloadValue(metrics.workloadAdvisedRequest)} - ${request}) * ${workloadValue(metrics.workloadReplicas)}`;
+const change = `${among(statusSeries(ofChosenWorkloads, 'status="needs_decision"'), undecided)} or ${workloadValue(metrics.workloadPlanChange)}`;
 
-export const savingsTable = pickedTable({
-  title: 'Workloads that can free the most',
-  description: `Can be freed is the sum over all pods of the workload. It includes the reductions that need a decision, which have no new request yet, and which the tile "Patches free" leaves out. ${source}`,
-  noValue: 'None found',
+export const changeTableTitle = 'Requests to change, the largest change first';
+
+export const changeTable = pickedTable({
+  title: changeTableTitle,
+  description:
+    'The plan of `evictrank review`. Requests are the total of one pod, including sidecars, and Total change is the sum over the pods that run now. It includes changes that need a decision, which the tile "Patches add / free" leaves out.',
+  noValue: 'No chosen workload needs a change, the plan is not ready',
   width: 24,
-  height: 8,
-  sortBy: 'Can be freed',
+  height: 11,
+  sortBy: { expr: `abs(${change}) or 0 * ${maxBy(workloadKey, planned)}` },
   descending: true,
-  labels: [among(freed, planStatus(ofChosenWorkloads))],
+  tiesBy: ['namespace', 'workload'],
   columns: {
-    Workload: workload,
-    Namespace: { label: 'namespace' },
-    ...requestColumns(freed, patched),
-    'Can be freed': { expr: freed, unit: 'bytes', level: 'anyIsWithin', pixels: 130 },
-    Status: { label: 'status', shown: statuses, pixels: 135 },
+    ...column.workload,
+    ...column.request(among(planned, request)),
+    ...column.newRequest(among(planned, newRequest(ofChosenWorkloads))),
+    'Total change': inMebibytes(change),
+    ...column.status(notes),
+    Note: { label: 'note', from: notes, isFiltered: false, pixels: 250 },
   },
 });

@@ -1,4 +1,4 @@
-/** Two clusters that are unlike the demo, for the tests and pictures of the first screens. */
+/** Two clusters that are unlike the demo, for the tests of the first screens. */
 import { wandering } from '../../demo/cluster/curves.ts';
 import { buildWorkers } from '../../demo/cluster/demo-nodes.ts';
 import type { DemoCluster } from '../../demo/cluster/description.ts';

@@ -2,13 +2,14 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { generateFiles } from '../../dashboards/source/generation.ts';
-import { firstScreenRows, screenPixels } from '../../dashboards/source/layout.ts';
+import { screenPixels } from '../../dashboards/source/layout.ts';
 import { colors, fillOf } from '../../dashboards/source/look.ts';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
-import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
+import { changeTableTitle, workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { compareText } from '../../src/base/foundation/text.ts';
+import { earliestPlace } from '../../src/rank/ranking/workload-standings.ts';
 import { isDanger } from '../../src/rank/ranking/worst-signal.ts';
 import { nearestDangerOf } from '../../src/show/answers/signals/nearest-threat.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
@@ -82,25 +83,28 @@ describe('the committed dashboards', () => {
     // Only a fleet needs the table of clusters, and its first tile points there.
     const open = openPanelsOf(file).filter(({ title }) => title !== clustersTitle);
     expect(open.map(({ title }) => title)).toEqual(expect.arrayContaining([...titles, 'Data age']));
-    expect(Math.max(...open.map(({ gridPos: { y, h } }) => y + h))).toBeLessThanOrEqual(22);
+    expect(Math.max(...open.map(({ gridPos: { y, h } }) => y + h))).toBeLessThanOrEqual(24);
   });
 
-  test.each([
-    {
-      file: 'workloads.json',
-      titles: [
-        podTableTitle,
-        'Pods by memory peak / request in up to 7 days',
-        'Pods by QoS class and group, now',
-        'Pods over their request',
-        'Workloads that can free the most',
-      ],
-    },
-    { file: 'cluster.json', titles: [] },
-    { file: 'capacity.json', titles: [] },
-  ])('$file fits on a screen of 1,536 × 864 pixels, except for $titles', ({ file, titles }) => {
-    const below = openPanelsOf(file).filter(({ gridPos: { y, h } }) => y + h > firstScreenRows);
-    expect(below.map(({ title }) => title)).toEqual(titles);
+  test('show the chosen time range in every panel', () => {
+    const fixed = [...boards.keys()].flatMap(panelsOf).filter((panel) => 'timeFrom' in panel);
+    expect(fixed.map(({ title }) => title)).toEqual([]);
+  });
+
+  test('give a column the same unit everywhere, and put the namespace after the name', () => {
+    const units = new Map<string, unknown>();
+    for (const panel of [...boards.keys()].flatMap(panelsOf).filter(({ type }) => type === 'table')) {
+      for (const { properties } of panel.fieldConfig.overrides) {
+        const { displayName, unit } = Object.fromEntries(properties.map(({ id, value }) => [id, value]));
+        if (typeof displayName !== 'string') continue;
+        expect(units.get(displayName) ?? unit, `${displayName} in ${panel.title}`).toBe(unit);
+        units.set(displayName, unit);
+      }
+      const { renameByName = {} } = panel.transformations?.find(({ id }) => id === 'organize')?.options ?? {};
+      const titles = Object.values(renameByName);
+      const name = titles.findIndex((title) => title === 'Pod' || title === 'Workload');
+      if (name >= 0) expect(titles[name + 1], panel.title).toBe('Namespace');
+    }
   });
 
   test('open Workloads with the table of workloads, directly above that of pods', () => {
@@ -116,6 +120,8 @@ describe('the committed dashboards', () => {
         { value: 'no_stats' },
         { text: 'Over request', value: 'exceeds_request' },
         { value: 'within_request' },
+        { text: 'Never evicted' },
+        { text: 'No pod now' },
       ],
     });
   });
@@ -126,7 +132,7 @@ describe('the committed dashboards', () => {
       .flatMap(({ fieldConfig }) => fieldConfig.overrides)
       .map((override) => JSON.stringify(override))
       .filter((text) => text.includes('"options":"Workload"'));
-    expect(columns).toHaveLength(6);
+    expect(columns).toHaveLength(4);
     for (const column of columns) expect(column).toContain('/d/evictrank-workload?');
   });
 
@@ -182,11 +188,11 @@ describe('the committed dashboards', () => {
     }
   });
 
-  // These two estimate. `npm run render:dashboards` measures in a browser.
+  // These two estimate. `npm run test:grafana` measures in a browser.
   const pixelsOf = ({ w }: Panel['gridPos']): number => ((screenPixels - 24) * w) / 24 - 10;
 
   test("have titles that fit their panels next to Grafana's menu", () => {
-    const [letterPixels, iconPixels] = [6.5, 88];
+    const [letterPixels, iconPixels] = [6.5, 84];
     const cut = [...boards.keys()]
       .flatMap(panelsOf)
       .filter(({ title, gridPos }) => title.length * letterPixels + iconPixels > pixelsOf(gridPos));
@@ -204,20 +210,22 @@ describe('the committed dashboards', () => {
   });
 
   test("have tables that fit next to Grafana's menu with a scroll bar, also with the column Cluster", () => {
-    for (const { type, title, gridPos, fieldConfig } of [...boards.keys()].flatMap(panelsOf)) {
+    for (const { type, title, gridPos, fieldConfig, transformations } of [...boards.keys()].flatMap(
+      panelsOf,
+    )) {
       if (type !== 'table') continue;
-      const addsUpClusters = /by team|by QoS class/.test(title);
-      const columns = fieldConfig.overrides.slice(addsUpClusters ? 1 : 0);
+      const { renameByName = {} } = transformations?.find(({ id }) => id === 'organize')?.options ?? {};
       const pixelsBy = (property: string): number[] =>
-        columns.flatMap(({ properties }) =>
+        fieldConfig.overrides.flatMap(({ properties }) =>
           properties.filter(({ id }) => id === property).map(({ value }) => Number(value)),
         );
-      const fixed = pixelsBy('custom.width').reduce((sum, pixels) => sum + pixels, 0);
-      // Grafana gives the other columns equal shares, and then widens those that are below their least width.
-      const least = pixelsBy('custom.minWidth');
-      expect
-        .soft(fixed + least.length * Math.max(0, ...least), title)
-        .toBeLessThanOrEqual(pixelsOf(gridPos) - 12);
+      const fixed = pixelsBy('custom.width').slice(/by team|by QoS class|can be lowered/.test(title) ? 1 : 0);
+      const others = Object.keys(renameByName).length - pixelsBy('custom.width').length;
+      const least = fixed.reduce(
+        (sum, pixels) => sum + pixels,
+        others * Math.max(...pixelsBy('custom.minWidth')),
+      );
+      expect.soft(least, title).toBeLessThanOrEqual(pixelsOf(gridPos) - 41);
     }
   });
 
@@ -289,7 +297,6 @@ describe('the committed dashboards', () => {
 
 /** Queries without data on the demo cluster, with the reason. */
 const emptyByDesign: Readonly<Record<string, string>> = {
-  'cluster.json, variable cluster': 'the store holds one cluster and no label says which',
   'workloads.json, variable team': 'plan-answers.ts has teams',
   'workloads.json, Ratio alerts, A': 'no rule is evaluated; first-screens.slow.test.ts has alerts',
   'capacity.json, Can remove, A':
@@ -297,8 +304,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'capacity.json, Can remove after changes, A': 'a node of the largest pool lacks data',
   'cluster.json, Headroom over time, E': 'four nodes come close',
   'cluster.json, Evictions and OOM kills, C': 'every killed container restarts; history-answers.ts has a Job',
-  'cluster.json, Dangers of nodes, C': 'no node is on its way to a threshold',
-  'workload.json, OOM kills without restart': 'its containers restart',
+  'cluster.json, Dangers of nodes, B': 'no node is on its way to a threshold',
   'workload.json, Evictions': 'history-answers.ts chooses a workload that was evicted',
   ...Object.fromEntries(
     ['B', 'C', 'D', 'F', 'G', 'H', 'I', 'J'].map((id) => [
@@ -306,16 +312,18 @@ const emptyByDesign: Readonly<Record<string, string>> = {
       'it has one status; plan-answers.ts has others',
     ]),
   ),
+  'workload.json, Limit to raise, A': 'its leak gets no recommendation',
   'workload.json, Request per pod, B': 'its leak gets no patch',
   'workload.json, Request and step in each cluster, D': 'its leak gets no patch',
   'workload.json, Usage of each pod, D': 'its leak gets no patch',
+  'workload.json, Usage of each pod, E': 'no earlier peak holds its request',
   'workload.json, Pods in each group, A': 'its pods have stats',
   'workload.json, Pods in each group, D': 'its pods can be evicted',
   'node.json, Disk by pod, B': 'tied with A',
   'node.json, Disk by pod, C': 'tied with A',
   'node.json, Disk by pod, E': 'tied with D',
   'node.json, OOM kills, A': 'this node evicts in time; the test of kills chooses another',
-  'node.json, Order for memory, F': 'every node has a memory threshold',
+  'node.json, Order for memory, E': 'every node has a memory threshold',
 };
 
 describe('on a real Prometheus with the demo cluster', () => {
@@ -401,50 +409,46 @@ describe('on a real Prometheus with the demo cluster', () => {
     onTestFinished(() => prometheus.stop());
     const rows = await rowsOf('workloads.json', podTableTitle, { ...store, prometheus });
     expect(rows.find(({ Pod }) => Pod === 'ingress-nginx')).toMatchObject({
-      'Group now': 'Over request',
-      Rank: '2',
+      Group: 'Over request',
+      'Memory rank': '2',
     });
     expect(new Set(rows.map((row) => row['Peak / request']))).toEqual(new Set(['–']));
   });
 
-  test.each([
-    { title: workloadTableTitle, rankColumn: 'Rank' },
-    { title: 'Workloads by excess over their request', rankColumn: 'Worst rank' },
-  ])(
-    '$title has each ratio, class, worst group and rank, and lists no node',
-    async ({ title, rankColumn }) => {
-      const rows = await rowsOf('workloads.json', title);
-      const listed = workloadsWithPods(store.snapshot).filter(
-        ({ summary }) => summary.replicas > 0 && summary.workload.kind !== 'Node',
+  test('the first table has each ratio, class, worst group and rank, and lists no node', async () => {
+    const rows = await rowsOf('workloads.json', workloadTableTitle);
+    const listed = workloadsWithPods(store.snapshot).filter(
+      ({ summary }) => summary.replicas > 0 && summary.workload.kind !== 'Node',
+    );
+    expect(listed.length).toBeLessThan(store.snapshot.workloads.length);
+    const resting = store.snapshot.workloads.flatMap(({ workload, replicas }) =>
+      replicas === 0 ? workload.name : [],
+    );
+    expect(rows.map((row) => row.Workload)).toEqual(expect.arrayContaining(resting));
+    expect(rows).toHaveLength(listed.length + resting.length);
+    for (const { summary, pods } of listed) {
+      const { workload, peakBytes, requestBytes } = summary;
+      const row = rows.find((one) => one.Namespace === workload.namespace && one.Workload === workload.name);
+      // Next to a pod of unknown priority, only rank 1 is known to be the earliest.
+      const isOpen = pods.some(({ pod, now }) => pod.priority === undefined && now.rank === undefined);
+      const ranks = pods.flatMap(({ now }) => (isOpen && now.rank !== 1 ? [] : (now.rank ?? [])));
+      const ratio = requestBytes ? `${Math.round((100 * Number(peakBytes)) / requestBytes)}%` : 'No request';
+      expect(row, workload.name).toMatchObject({
+        'Peak / request': peakBytes === undefined || requestBytes === undefined ? '–' : ratio,
+        'QoS class': pods[0]?.pod.qosClass ?? '–',
+        'Earliest rank':
+          ranks.length > 0
+            ? `${earliestPlace(pods).rankIsLowerBound ? '≥' : ''}${Math.min(...ranks)}`
+            : isOpen
+              ? '?'
+              : '–',
+      });
+      expect(row?.['Group now'] === 'Over request').toBe(
+        pods.some(({ now }) => now.group === 'exceeds_request'),
       );
-      expect(listed.length).toBeLessThan(store.snapshot.workloads.length);
-      const resting = store.snapshot.workloads.flatMap(({ workload, replicas }) =>
-        replicas === 0 ? workload.name : [],
-      );
-      expect(rows.map((row) => row.Workload)).toEqual(expect.arrayContaining(resting));
-      expect(rows).toHaveLength(listed.length + resting.length);
-      for (const { summary, pods } of listed) {
-        const { workload, peakBytes, requestBytes } = summary;
-        const row = rows.find(
-          (one) => one.Namespace === workload.namespace && one.Workload === workload.name,
-        );
-        // Next to a pod of unknown priority, only rank 1 is known to be the earliest.
-        const isOpen = pods.some(({ pod, now }) => pod.priority === undefined && now.rank === undefined);
-        const ranks = pods.flatMap(({ now }) => (isOpen && now.rank !== 1 ? [] : (now.rank ?? [])));
-        const ratio = requestBytes
-          ? `${Math.round((100 * Number(peakBytes)) / requestBytes)}%`
-          : 'No request';
-        expect(row, workload.name).toMatchObject({
-          'Peak / request': peakBytes === undefined || requestBytes === undefined ? '–' : ratio,
-          'QoS class': pods[0]?.pod.qosClass ?? '–',
-          [rankColumn]: ranks.length > 0 ? `${Math.min(...ranks)}` : isOpen ? '?' : '–',
-        });
-        expect(row?.['Group now'] === 'Over request').toBe(
-          pods.some(({ now }) => now.group === 'exceeds_request'),
-        );
-      }
-    },
-  );
+    }
+    expect(rows.map((row) => row['Earliest rank'])).toContainEqual(expect.stringMatching(/^≥/));
+  });
 
   test('both first tables keep ratio, class, group and rank without any extra', async () => {
     const core = { ...store.snapshot, workloads: [], plan: undefined };
@@ -454,14 +458,23 @@ describe('on a real Prometheus with the demo cluster', () => {
     const figures = {
       'Peak / request': '305%',
       'QoS class': 'Burstable',
-      'Group now': 'Over request',
-      Rank: '2',
     };
     expect(await rowsOf('workloads.json', workloadTableTitle, { ...store, prometheus })).toContainEqual(
-      expect.objectContaining({ Workload: 'ingress', ...figures, Status: 'Running pods only' }),
+      expect.objectContaining({
+        Workload: 'ingress',
+        ...figures,
+        'Group now': 'Over request',
+        'Earliest rank': '2',
+        Status: 'Running pods only',
+      }),
     );
     expect(await rowsOf('workloads.json', podTableTitle, { ...store, prometheus })).toContainEqual(
-      expect.objectContaining({ Pod: 'ingress-nginx', ...figures }),
+      expect.objectContaining({
+        Pod: 'ingress-nginx',
+        ...figures,
+        Group: 'Over request',
+        'Memory rank': '2',
+      }),
     );
   });
 
@@ -482,8 +495,6 @@ describe('on a real Prometheus with the demo cluster', () => {
       ...seriesOf('ci', 'runner-x2kq9', 200, true),
     ]);
     onTestFinished(() => prometheus.stop());
-    for (const title of [workloadTableTitle, 'Workloads by excess over their request'])
-      expect(await rowsOf('workloads.json', title, { ...store, prometheus })).toHaveLength(5);
     const rows = await rowsOf('workloads.json', workloadTableTitle, { ...store, prometheus });
     expect(rows.map((row) => `${row.Namespace}/${row.Workload}`)).toEqual([
       'ci/runner',
@@ -500,9 +511,9 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(new Set(rows.map(({ Node }) => Node))).toEqual(new Set(ranked.map(({ node }) => node.name)));
     expect(rows.find(({ Node }) => Node === caseNodes.seed)).toMatchObject({
       Pod: 'log-shipper',
-      'Evicted after': '822.0 MiB',
+      'Evicted after': '822 MiB',
       'Peak / request': 'No request',
-      'Memory group': 'Over request',
+      Group: 'Over request',
     });
     expect(rows.find(({ Node }) => Node === diskNode)).toMatchObject({
       Pod: 'report-scratch',
@@ -542,6 +553,13 @@ describe('on a real Prometheus with the demo cluster', () => {
     const { url = '' } = boards.get('workload.json')?.links.at(-1) ?? {};
     return url.replaceAll(/\$\{?(\w+)(?::\w+\})?/g, (_, name: string) => `${chosen[name]}`);
   };
+
+  test('One workload has the class of a job between runs', async () => {
+    const choice = { namespace: 'batch', workload: 'hourly-etl' };
+    expect(await valuesAt(store, { file: 'workload.json', title: 'QoS class', choice })).toHaveProperty(
+      'Burstable',
+    );
+  });
 
   test('One workload links to that workload in the web UI', async () => {
     expect(await pageLinkOf(store, '.*')).toBe('/#/workloads/shop/checkout?kind=Deployment&cluster=');
@@ -665,7 +683,7 @@ describe('on a real Prometheus with the demo cluster', () => {
       })),
     );
     onTestFinished(() => prometheus.stop());
-    const panel = panelOf('workloads.json', 'Workloads that can free the most');
+    const panel = panelOf('workloads.json', changeTableTitle);
     const answers = await answersOf(
       { ...store, prometheus },
       panel,
@@ -673,7 +691,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     );
     const [columns = []] = await textsOf(panel, answers);
     expect(Object.fromEntries(columns)).toMatchObject({
-      'Can be freed': ['3.0 GiB'],
+      'Total change': ['-3072 Mi'],
       Status: ['Needs a decision'],
     });
   });
@@ -705,7 +723,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(rows.find(({ Pod }) => Pod === 'audit-spool')?.Signal).toBe('imagefs.available');
     expect(rows.find(({ Pod }) => Pod === 'ingress-nginx')).toMatchObject({
       Signal: 'memory.available',
-      'Evicted or killed after': '1.1 GiB',
+      'Evicted or killed after': '1.10 GiB',
     });
   });
 
@@ -728,10 +746,11 @@ describe('on a real Prometheus with the demo cluster', () => {
     const stat = (title: string) => statOf('node.json', title);
     const pods = await rowsOf('node.json', 'Next in line', store, diskNode);
     expect(await stat('State')).toEqual([diskNode, ['Evicting']]);
-    expect(await stat('Left until evictions')).toEqual(['Disk', ['-572.0 MiB']]);
+    expect(await stat('Left until evictions')).toEqual(['Disk', ['-572 MiB']]);
     expect((await stat('Cause'))?.[0]).toBe(
       `accounts/audit-spool, #${pods.find(({ Pod }) => Pod === 'audit-spool')?.['#']}\u00a0in\u00a0line`,
     );
+    expect((await stat('Step to take'))?.[0]).toMatch(/^kubectl /);
     expect((await stat('Next pod'))?.[0]).toBe('batch/report-scratch');
     expect(pods.find((row) => row['#'] === '1')).toMatchObject({
       Pod: 'report-scratch',
@@ -793,8 +812,7 @@ describe('on a real Prometheus with the demo cluster', () => {
 
     test.each([
       { file: 'workloads.json', title: podTableTitle },
-      { file: 'workloads.json', title: 'Workloads by excess over their request' },
-      { file: 'workloads.json', title: 'The plan' },
+      { file: 'workloads.json', title: changeTableTitle },
       { file: 'workloads.json', title: workloadTableTitle },
       { file: 'workload.json', title: 'Pods' },
       { file: 'cluster.json', title: 'First in line on each node' },
@@ -838,18 +856,18 @@ describe('on a real Prometheus with the demo cluster', () => {
   test('the eviction order of a node matches the kubelet', async () => {
     const order = panelOf('node.json', 'Order for memory');
     const { columns } = await shown(order, { cluster: '.*', node: caseNodes.seed });
-    const lines = (columns.Rank ?? []).map((_, row) =>
-      ['Rank', 'Pod', 'Group', 'Priority', 'Over request', 'Evicted after']
+    const lines = (columns['#'] ?? []).map((_, row) =>
+      ['#', 'Pod', 'Group', 'Priority', 'Over request', 'Evicted after']
         .map((title) => columns[title]?.[row])
         .join(' | '),
     );
     expect(lines.toSorted(compareText)).toEqual([
-      '1 | log-shipper | Over request | 0 | 300.0 MiB | 822.0 MiB',
-      '2 | ingress-nginx | Over request | 1000 | 524.0 MiB | 1.1 GiB',
-      '3 | batch-import | Within request | -100 | -448.0 MiB | 1.9 GiB',
-      '4 | api-7d9f | Within request | 0 | -124.0 MiB | 3.4 GiB',
-      '5 | metrics-agent | Within request | 500 | -84.0 MiB | 4.3 GiB',
-      '6 | redis-cache | Within request | 1000 | -94.0 MiB | 4.6 GiB',
+      '1 | log-shipper | Over request | 0 | 300 Mi | 822 MiB',
+      '2 | ingress-nginx | Over request | 1000 | 524 Mi | 1.10 GiB',
+      '3 | batch-import | Within request | -100 | -448 Mi | 1.86 GiB',
+      '4 | api-7d9f | Within request | 0 | -124 Mi | 3.42 GiB',
+      '5 | metrics-agent | Within request | 500 | -84 Mi | 4.30 GiB',
+      '6 | redis-cache | Within request | 1000 | -94 Mi | 4.59 GiB',
     ]);
   });
 });

@@ -1,7 +1,7 @@
 /** What the dashboards show as they open, five minutes after an install with compact metrics. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { podTableTitle, unrankedTableTitle } from '../../dashboards/source/pod-tables.ts';
-import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
+import { changeTableTitle, workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
@@ -45,7 +45,7 @@ async function tilesOf(board: string): Promise<Record<string, string>> {
 }
 
 const teamTable = 'Memory requests by team, all pools';
-const classTable = ['Pods by QoS class and group, now', 'QoS class', 'Over', 'Within'] as const;
+const classTable = ['Pods by QoS class and group, now', 'QoS class', 'Group', 'Pods'] as const;
 
 describe('the demo', () => {
   installOn((timeMs) => buildShownCluster({ nowMs: timeMs }));
@@ -57,41 +57,28 @@ describe('the demo', () => {
       'Peak / request': '305%',
       Namespace: 'ingress',
       'QoS class': 'Burstable',
-      'Group now': 'Over request',
-      Rank: '2',
+      Group: 'Over request',
+      'Memory rank': '2',
       Node: 'ip-10-0-1-8',
       'Node state': 'Fine',
     });
     expect(rows.find(({ Pod }) => Pod === 'report-scratch')?.['Node state']).toBe('Evicting (disk)');
     expect(rows.find(({ Pod }) => Pod?.startsWith('thumbnailer'))).toMatchObject({
       'Peak / request': 'No request',
-      Rank: '1',
+      'Memory rank': '1',
       'Node state': 'Evicting',
     });
     expect((await linesOf('workloads', unrankedTableTitle, 'Pod'))[0]).toMatch(/^etcd/);
   });
 
-  test('Workloads has the highest ratios and the largest savings first, and counts the alerts', async () => {
-    const columns = [
-      'Workload',
-      'Peak / request',
-      'QoS class',
-      'Group now',
-      'Rank',
-      'New pod total',
-      'Status',
-    ];
+  test('Workloads has the highest ratios and the largest changes first, and counts the alerts', async () => {
+    const columns = ['Workload', 'Peak / request', 'QoS class', 'Group now', 'Earliest rank', 'Status'];
     expect((await linesOf('workloads', workloadTableTitle, ...columns)).slice(0, 2)).toEqual([
-      'profiler | 594% | Burstable | Within request | 1 | 440 Mi | Raise',
-      'ingress | 305% | Burstable | Over request | 2 | 880 Mi | Raise',
+      'profiler | 594% | Burstable | Within request | 1 | Raise',
+      'ingress | 305% | Burstable | Over request | 2 | Raise',
     ]);
-    const [lowered] = await linesOf(
-      'workloads',
-      'Workloads that can free the most',
-      'Workload',
-      'Can be freed',
-    );
-    expect(lowered).toBe('report-builder | 21.8 GiB');
+    const [lowered] = await linesOf('workloads', changeTableTitle, 'Workload', 'Total change');
+    expect(lowered).toBe('report-builder | -22272 Mi');
     expect(await tilesOf('workloads')).toMatchObject({
       'Nodes evicting': '2 nodes',
       'Ratio alerts': expect.stringMatching(/^\d+ workloads$/),
@@ -140,18 +127,17 @@ describe('three healthy nodes', () => {
       }
     }
     expect(empty).toEqual({
-      'Workloads that can free the most': 'None found',
+      [changeTableTitle]: expect.stringMatching(/^No chosen workload needs a change/),
       'Evictions and OOM kills': 'None recorded by the kubelets or kube-state-metrics',
+      'Where requests can be lowered, all pools': expect.stringMatching(/^No request can be lowered/),
       'Ratio alerts': 'None seen',
-      'Input problems': 'No problems found',
+      'Input problems': expect.stringMatching(/^No problem was found/),
     });
   });
 
   test("no open graph of evictrank's own series is so long that an hour would be a dot", () => {
     const long = [...boards].flatMap(([file, { time }]) =>
-      openPanelsOf(file).filter(
-        ({ type, timeFrom = time.from }) => type === 'timeseries' && !/\b6h$/.test(timeFrom),
-      ),
+      openPanelsOf(file).filter(({ type }) => type === 'timeseries' && time.from !== 'now-6h'),
     );
     // These read the cluster's series, which are older than the install.
     expect(long.map(({ title }) => title)).toEqual(['Evictions and OOM kills', 'Usage of each pod']);
@@ -161,12 +147,12 @@ describe('three healthy nodes', () => {
     expect(await tilesOf('workloads')).toMatchObject({
       'Nodes evicting': 'None',
       'Over request': 'None',
-      'Patches add': 'None',
+      'Patches add / free': 'None,None',
     });
-    expect((await linesOf('workloads', podTableTitle, 'Peak / request', 'Group now', 'Node state'))[0]).toBe(
+    expect((await linesOf('workloads', podTableTitle, 'Peak / request', 'Group', 'Node state'))[0]).toBe(
       '80% | Within request | Fine',
     );
-    expect(await linesOf('cluster', 'First in line on each node', 'Memory group')).toEqual(
+    expect(await linesOf('cluster', 'First in line on each node', 'Group')).toEqual(
       Array(3).fill('Within request'),
     );
   });
@@ -174,7 +160,7 @@ describe('three healthy nodes', () => {
   test('Capacity mentions no failure, because the pool survives one', async () => {
     const [pool] = await rowsAt(store, { file: 'capacity.json', title: 'Pools' });
     expect(pool).toMatchObject({ Pool: 'general', Nodes: '3', 'Can remove': 'None' });
-    expect(pool).not.toHaveProperty('If a node fails');
+    expect(pool).toHaveProperty('If a node fails', '–');
   });
 
   test('no tile has a count before the install', async () => {
@@ -213,9 +199,10 @@ describe('2,500 pods, half of them without a request', () => {
       'Over request': '1300 pods',
     });
     expect(await linesOf('workloads', ...classTable)).toEqual([
-      'BestEffort | 1250 | 0',
-      'Burstable | 50 | 900',
-      'Guaranteed | 0 | 300',
+      'BestEffort | Over request | 1250',
+      'Burstable | Within request | 900',
+      'Guaranteed | Within request | 300',
+      'Burstable | Over request | 50',
     ]);
     expect(
       await valuesAt(store, {
@@ -231,7 +218,7 @@ describe('2,500 pods, half of them without a request', () => {
   });
 
   test('Cluster has one pod for each node, and Capacity has the pool', async () => {
-    expect(await linesOf('cluster', 'First in line on each node', 'Memory group')).toEqual(
+    expect(await linesOf('cluster', 'First in line on each node', 'Group')).toEqual(
       Array(50).fill('Over request'),
     );
     expect(await linesOf('capacity', 'Pools', 'Pool', 'Nodes')).toEqual(['general | 50']);

@@ -1,4 +1,5 @@
 import type { DataFrame, DataTransformerInfo, Field, GrafanaTheme2 } from '@grafana/data';
+import { withoutEmptyTable } from '../../dashboards/source/table.ts';
 import type { Answer, Panel } from './store.ts';
 
 type Grafana = typeof import('@grafana/data');
@@ -85,6 +86,8 @@ export async function framesFor(
   );
   let stream = grafana.transformDataFrame([], frames);
   for (const { id, options } of panel.transformations ?? []) {
+    // Only the server has this one, which changes no row.
+    if (id === withoutEmptyTable.id) continue;
     const transformer = transformers.get(id);
     if (transformer === undefined) throw new Error(`Grafana has no transformation ${id}`);
     stream = transformer.operator(

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
-import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
+import { changeTableTitle, workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { rowsAt } from './shown.ts';
 import type { Store } from './store.ts';
 
@@ -13,7 +13,7 @@ export function guideRows(storeOf: () => Store): void {
   test.each([
     { title: workloadTableTitle, file: 'workloads.json', index: 0 },
     { title: podTableTitle, file: 'workloads.json', index: 1 },
-    { title: workloadTableTitle, file: 'workloads.json', index: 2 },
+    { title: changeTableTitle, file: 'workloads.json', index: 2 },
   ])('are in $title', async ({ title, file, index }) => {
     const [titles = [], , ...examples] = (tables[index] ?? '').trim().split('\n').map(cellsOf);
     const shown = (await rowsAt(storeOf(), { file, title })).map((row) =>

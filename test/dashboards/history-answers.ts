@@ -6,7 +6,7 @@ import { answersOf, ask, type Chosen, type Series, type Store, type Target } fro
 
 /** evictrank ran only in the last two of these hours. */
 const day = { rangeSeconds: 24 * 3600, stepSeconds: 3600 };
-const byHour = 'Peak / request by hour, for the 8 highest, in all classes and groups';
+const byHour = 'Peak / request by hour, for the 8 highest';
 const valuesOf = (series: readonly Series[]): number[] =>
   series.flatMap(({ samples }) => samples.map(([, value]) => value));
 const sumOf = (series: readonly Series[]): number => valuesOf(series).reduce((sum, one) => sum + one, 0);
@@ -14,7 +14,12 @@ const sumOf = (series: readonly Series[]): number => valuesOf(series).reduce((su
 /** The panels that show the time before evictrank was installed. */
 export function historyAnswers(storeOf: () => Store): void {
   async function drawn(file: string, title: string, choice?: Chosen, store = storeOf()) {
-    const answers = await answersOf(store, panelOf(file, title), await variablesOf(store, file, choice), day);
+    const answers = await answersOf(
+      store,
+      panelOf(file, title),
+      await variablesOf(store, file, choice, day),
+      day,
+    );
     return answers.map(({ series }) => series);
   }
 
@@ -148,7 +153,8 @@ export function historyAnswers(storeOf: () => Store): void {
       return valuesOf(await ask(storeOf(), { ...(mark as Pick<Target, 'expr'>), rangeSeconds }, chosen))
         .length;
     };
-    expect(await marks('OOM kills', {})).toBe(killsOf('indexer'));
+    const kills = (await drawn('workload.json', 'Usage of each pod')).at(-1) ?? [];
+    expect(sumOf(kills)).toBe(killsOf('indexer'));
     const gone = evicted().filter(({ workload }) => workload.name === 'thumbnailer');
     expect(gone).not.toEqual([]);
     expect(await marks('Evictions', { namespace: 'media', workload: 'thumbnailer' })).toBe(gone.length);

@@ -1,5 +1,6 @@
 /** What Grafana and other stores than Prometheus allow. */
 import { expect, onTestFinished, test } from 'vitest';
+import { changeTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { boards, panelOf, textsOf } from './shown.ts';
@@ -63,18 +64,16 @@ test.each([300, 500, 2_000])(
   },
 );
 
-test('without a plan, Grafana still joins 5,000 workloads by their names', async () => {
+test('without any amounts, Grafana still joins 5,000 workloads by their names', async () => {
   const store = await storeWith(
     Array.from({ length: 5_000 }, (_, i) => ({ ...indexer, workload: `w${i}` })).flatMap((labels) =>
-      [metrics.workloadMemoryPeak, metrics.workloadMemoryRequest, metrics.workloadEarliestRank].map(
-        ({ name }) => ({
-          __name__: name,
-          ...labels,
-        }),
-      ),
+      [metrics.workloadPlanStatus, metrics.workloadEarliestRank].map(({ name }) => ({
+        __name__: name,
+        ...labels,
+      })),
     ),
   );
-  const panel = panelOf('workloads.json', 'Workloads by excess over their request');
+  const panel = panelOf('workloads.json', changeTableTitle);
   const answers = await answersOf(store, panel);
   expect(answers.filter(({ series }) => !series.some(isReal))).not.toEqual([]);
   for (const { series } of answers)

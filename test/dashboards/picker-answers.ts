@@ -3,8 +3,16 @@ import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
 import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { workloadStandings } from '../../src/rank/ranking/workload-standings.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
-import { openPanelsOf, panelsOf, rowsAt, variablesOf } from './shown.ts';
-import { type Chosen, choices, interpolate, type Store, type Target } from './store.ts';
+import { boards, openPanelsOf, panelsOf, rowsAt, variablesOf } from './shown.ts';
+import {
+  type Board,
+  type Chosen,
+  choices,
+  interpolate,
+  type Store,
+  type Target,
+  variableQueries,
+} from './store.ts';
 
 const file = 'workloads.json';
 
@@ -27,10 +35,17 @@ export function pickerAnswers(storeOf: () => Store): void {
     const workloads = workloadStandings(storeOf().snapshot)
       .filter(({ qosClass, group }) => qosClass?.match(choice.qos) && group?.match(choice.group))
       .map(({ workload }) => `${workload.namespace}/${workload.name}`);
-    for (const title of [workloadTableTitle, 'Workloads by excess over their request'])
-      expect(new Set(await namesIn(title, 'Workload'))).toEqual(new Set(workloads));
+    expect(new Set(await namesIn(workloadTableTitle, 'Workload'))).toEqual(new Set(workloads));
     const classes = await rowsAt(storeOf(), { file, title: 'Pods by QoS class and group, now', choice });
-    expect(classes.reduce((sum, row) => sum + Number(row.Over) + Number(row.Within), 0)).toBe(pods.length);
+    expect(classes.reduce((sum, row) => sum + Number(row.Pods), 0)).toBe(pods.length);
+  });
+
+  test.each([
+    { group: 'protected', text: 'Never evicted' },
+    { group: 'no_pods', text: 'No pod now' },
+  ])('leave the workloads of the group "$text"', async ({ group, text }) => {
+    const rows = await rowsAt(storeOf(), { file, title: workloadTableTitle, choice: { group } });
+    expect(new Set(rows.map((row) => row['Group now']))).toEqual(new Set([text]));
   });
 
   async function samplesRead(targets: readonly Pick<Target, 'expr'>[], chosen: Chosen): Promise<number> {
@@ -68,7 +83,10 @@ export function pickerAnswers(storeOf: () => Store): void {
   test('apply to every panel about pods or workloads, unless its title or legend says otherwise', () => {
     const pickers = ['$cluster', '$team', '$namespace', '$workload', '$qos', '$group'];
     const others = panelsOf(file).filter(({ targets }) => {
-      const text = JSON.stringify(targets);
+      const lists = [...variableQueries(boards.get(file) as Board)].filter(([name]) =>
+        JSON.stringify(targets).includes(`{${name}:`),
+      );
+      const text = JSON.stringify([targets, lists]);
       return pickers.some((picker) => !text.includes(picker));
     });
     expect(

@@ -1,11 +1,13 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { statuses } from '../../dashboards/source/look.ts';
 import { podTableTitle } from '../../dashboards/source/pod-tables.ts';
-import { workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
+import { changeTableTitle, workloadTableTitle } from '../../dashboards/source/workload-tables.ts';
 import { mebibyte } from '../../src/base/foundation/byte-units.ts';
+import { compareText } from '../../src/base/foundation/text.ts';
 import { planStatuses } from '../../src/explain/sizing/plan-entry.ts';
+import { savingRowsOf } from '../../src/plan/review/saving-table.ts';
 import { joinKey } from '../../src/rank/cluster/names/keys.ts';
 import { renderSnapshot } from '../../src/show/service/metrics/render.ts';
+import { savingWorkloads } from '../../src/show/service/metrics/saving-gauges.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { dueFlags, type ReviewJson, reviewOutput } from '../support/review.ts';
 import { scrapedSeries } from './exported-history.ts';
@@ -35,19 +37,10 @@ export function planAnswers(storeOf: () => Store): void {
   });
 
   async function totalsOf(store: Store, namespace = '.*') {
-    const total = async (title: string) => {
-      const [answer] = await answersOf(store, panelOf(file, title), { ...choices, namespace });
-      return answer?.series[0]?.samples[0]?.[1];
-    };
-    return {
-      addedBytes: await total('Patches add'),
-      freedBytes: await total('Patches free'),
-      counts: await valuesAt(store, {
-        file,
-        title: 'Workloads to change, in all classes and groups',
-        choice: { namespace },
-      }),
-    };
+    const answers = await answersOf(store, panelOf(file, 'Patches add / free'), { ...choices, namespace });
+    const [addedBytes, freedBytes] = answers.map(({ series }) => series[0]?.samples[0]?.[1]);
+    const rows = await rowsAt(store, { file, title: changeTableTitle, choice: { namespace } });
+    return { addedBytes, freedBytes, statuses: rows.map((row) => `${row.Status}`).sort(compareText) };
   }
 
   test.each(['.*', 'media'])('has its totals, for the namespaces %s', async (namespace) => {
@@ -56,12 +49,7 @@ export function planAnswers(storeOf: () => Store): void {
     expect(await totalsOf(storeOf(), namespace)).toEqual({
       addedBytes: plan?.addedBytes,
       freedBytes: plan?.freedBytes,
-      counts: Object.fromEntries(
-        Object.values(statuses).map(({ text }) => [
-          text,
-          `${workloads.filter((one) => one.replicas > 0 && wordOf(one) === text).length}`,
-        ]),
-      ),
+      statuses: workloads.flatMap((one) => wordOf(one) ?? []).sort(compareText),
     });
   });
 
@@ -82,14 +70,26 @@ export function planAnswers(storeOf: () => Store): void {
     expect(freed?.series[0]?.samples[0]?.[1]).toBe(review.plan?.freedBytes);
   });
 
+  test('has its unused memory on Capacity, by what is in the way', async () => {
+    const panel = panelOf('capacity.json', 'Where requests can be lowered, all pools');
+    const answers = await answersOf(storeOf(), panel);
+    const [bytes, counts] = answers.map(({ series }) =>
+      Object.fromEntries(series.map(({ metric, samples }) => [metric.reason, samples[0]?.[1]])),
+    );
+    const rows = savingRowsOf(savingWorkloads(storeOf().snapshot).map(({ saving }) => saving));
+    expect(rows).not.toEqual([]);
+    expect(bytes).toEqual(Object.fromEntries(rows.map((row) => [row.reason, row.bytes])));
+    expect(counts).toEqual(Object.fromEntries(rows.map((row) => [row.reason, row.workloads])));
+  });
+
   test('has the status and the new request of each workload', async () => {
-    const rows = await rowsAt(storeOf(), { file, title: 'Workloads by excess over their request' });
+    const rows = await rowsAt(storeOf(), { file, title: changeTableTitle });
     const planned = review.workloads.filter(({ status }) => status !== null);
     expect(
       Object.fromEntries(
         rows
-          .filter((row) => row.Status !== '–' || row['Planned request'] !== '–')
-          .map((row) => [`${row.Namespace}/${row.Workload}`, [row.Status, row['Planned request']]]),
+          .filter((row) => row.Status !== '–' || row['New request'] !== '–')
+          .map((row) => [`${row.Namespace}/${row.Workload}`, [row.Status, row['New request']]]),
       ),
     ).toEqual(
       Object.fromEntries(
@@ -115,8 +115,8 @@ export function planAnswers(storeOf: () => Store): void {
       [`${captions?.statusNote}`]: 'Unsafe',
     });
     const lines = await ofWorkload('Usage of each pod', 'media', 'captions');
-    expect(lines).toHaveProperty('Request', '1.0 GiB');
-    expect(lines).not.toHaveProperty('Planned request');
+    expect(lines).toHaveProperty('Request', '1 GiB');
+    expect(lines).not.toHaveProperty('New request');
   });
 
   test('has the command for a change that is ready, and the line of its request', async () => {
@@ -125,17 +125,20 @@ export function planAnswers(storeOf: () => Store): void {
     });
     const planned = review.workloads.find(({ workload }) => workload === 'report-builder');
     expect(await ofWorkload('Request per pod', 'analytics', 'report-builder')).toEqual({
-      Now: '4096 Mi',
-      'Change to': `${(planned?.plannedRequestBytes ?? 0) / mebibyte} Mi`,
+      Request: '4096 Mi',
+      'New request': `${(planned?.plannedRequestBytes ?? 0) / mebibyte} Mi`,
     });
     expect(await ofWorkload('Usage of each pod', 'analytics', 'report-builder')).toHaveProperty(
-      'Planned request',
-      `${((planned?.plannedRequestBytes ?? 0) / mebibyte).toFixed(1)} MiB`,
+      'New request',
+      `${(planned?.plannedRequestBytes ?? 0) / mebibyte} MiB`,
     );
   });
 
   test('has the whole command for a limit that must be raised, and the request that ends the kills', async () => {
-    expect(await ofWorkload('Request per pod', 'media', 'transcoder')).toHaveProperty('Change to', '1024 Mi');
+    expect(await ofWorkload('Request per pod', 'media', 'transcoder')).toHaveProperty(
+      'New request',
+      '1024 Mi',
+    );
     expect(await ofWorkload('Step to take', 'media', 'transcoder')).toEqual({
       'killed at 512Mi; it needs 1024Mi per pod: kubectl evictrank review -n media transcoder --raise-limits --write FOLDER':
         'Needs a decision',
@@ -143,7 +146,7 @@ export function planAnswers(storeOf: () => Store): void {
   });
 
   test('names the command that takes the flag of a note', async () => {
-    const rows = await rowsAt(storeOf(), { file, title: 'The plan' });
+    const rows = await rowsAt(storeOf(), { file, title: changeTableTitle });
     const noteOf = (workload: string) => rows.find((row) => row.Workload === workload)?.Note;
     expect(noteOf('transcoder')).toBe(
       'killed at 512Mi; it needs 1024Mi per pod: run kubectl evictrank review --raise-limits',
@@ -164,7 +167,7 @@ export function planAnswers(storeOf: () => Store): void {
     }
   });
 
-  test('shows for a team what it shows for its only namespace', async () => {
+  test('shows for a team, and for no team, what it shows for their namespaces', async () => {
     const { snapshot, endSeconds } = storeOf();
     const namespaces = new Map([
       [joinKey(undefined, 'media'), 'red'],
@@ -175,13 +178,11 @@ export function planAnswers(storeOf: () => Store): void {
     onTestFinished(() => prometheus.stop());
     const store = { ...storeOf(), prometheus };
     for (const title of [
-      'Workloads by excess over their request',
-      'The plan',
+      changeTableTitle,
       podTableTitle,
       'Over request',
       workloadTableTitle,
-      'Patches add',
-      'Workloads to change, in all classes and groups',
+      'Patches add / free',
     ]) {
       const read = async (choice: Record<string, string>) =>
         panelOf(file, title).type === 'table'
@@ -189,6 +190,12 @@ export function planAnswers(storeOf: () => Store): void {
           : valuesAt(store, { file, title, choice });
       expect(await read({ team: 'red' }), title).toEqual(await read({ namespace: 'media' }));
       expect(await read({ team: 'red' }), title).not.toEqual(await read({}));
+      const others = [...new Set(snapshot.workloads.map(({ workload }) => workload.namespace))].filter(
+        (name) => name !== 'shop',
+      );
+      expect(await read({ team: 'red|[(]no team[)]' }), title).toEqual(
+        await read({ namespace: others.join('|') }),
+      );
     }
   });
 
@@ -197,11 +204,11 @@ export function planAnswers(storeOf: () => Store): void {
     const amount = `${Number(job?.recommendedRequestBytes) / mebibyte} Mi`;
     expect(job?.replicas).toBe(0);
     expect(Object.values(await ofWorkload('Step to take', 'batch', 'hourly-etl'))).toEqual(['Raise']);
-    expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).toHaveProperty('Change to', amount);
-    expect(await rowsAt(storeOf(), { file, title: workloadTableTitle })).toContainEqual(
+    expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).toHaveProperty('New request', amount);
+    expect(await rowsAt(storeOf(), { file, title: changeTableTitle })).toContainEqual(
       expect.objectContaining({
         Workload: 'hourly-etl',
-        'New pod total': amount,
+        'New request': amount,
         Status: job && wordOf(job),
       }),
     );
@@ -224,7 +231,7 @@ export function planAnswers(storeOf: () => Store): void {
     const prometheus = await startPrometheusWith(scrapedSeries([{ timeMs: endSeconds * 1000, texts }]));
     onTestFinished(() => prometheus.stop());
     const store = { ...storeOf(), prometheus };
-    expect(await totalsOf(store)).toEqual({ addedBytes: undefined, freedBytes: undefined, counts: {} });
+    expect(await totalsOf(store)).toEqual({ addedBytes: undefined, freedBytes: undefined, statuses: [] });
     const choice = { namespace: 'analytics', workload: 'report-builder' };
     expect(await valuesAt(store, { file: 'workload.json', title: 'Step to take', choice })).toEqual({});
   });

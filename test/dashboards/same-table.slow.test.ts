@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { podTableTitle, unrankedTableTitle } from '../../dashboards/source/pod-tables.ts';
+import { highestBound } from '../../dashboards/source/ranks.ts';
 import { seriesOf } from '../../demo/cluster/cluster-series.ts';
 import { buildDemoCluster } from '../../demo/cluster/demo-cluster.ts';
 import { withDiskIncident } from '../../demo/cluster/disk-incident.ts';
@@ -152,15 +153,22 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
         [
           figureIn(row['Peak / request']?.toLowerCase()),
           row['QoS class'],
-          groupIn(row['Group now']),
-          figureIn(row.Rank),
+          groupIn(row.Group),
+          figureIn(row['Memory rank']),
         ],
       ]);
     const known = pods.filter((pod) => pod.rank !== null || pod.peakRequestRatio !== null || isRankOpen(pod));
     // A pod of unknown priority is among the ratios, and the second table says why it has no rank.
     const twice = known.filter((pod) => isRankOpen(pod) && pod.peakRequestRatio !== null);
     expect(shown).toHaveLength(known.length + twice.length);
-    expect(Object.fromEntries(shown)).toEqual(expected(known));
+    const named = known.map((pod) =>
+      pod.rankIsLowerBound ? { ...pod, rank: Math.min(Number(pod.rank), highestBound) } : pod,
+    );
+    expect(Object.fromEntries(shown)).toEqual(expected(named));
+    const bounds = tables.flat().filter((row) => row['Memory rank']?.startsWith('≥'));
+    expect(bounds.map((row) => row.Pod).sort()).toEqual(
+      pods.flatMap(({ pod, rankIsLowerBound }) => (rankIsLowerBound ? pod : [])).sort(),
+    );
   });
 });
 

@@ -12,6 +12,7 @@ import {
   type Panel,
   type Reader,
   readBoards,
+  type TimeRange,
   withHidden,
 } from './store.ts';
 
@@ -35,9 +36,14 @@ export function panelOf(file: string, title: string): Panel {
 }
 
 /** All variables of a dashboard after these choices. */
-export function variablesOf(store: Reader, file: string, choice: Chosen = {}): Promise<Chosen> {
+export function variablesOf(
+  store: Reader,
+  file: string,
+  choice: Chosen = {},
+  range: Partial<TimeRange> = {},
+): Promise<Chosen> {
   const board = boards.get(file) as Board;
-  return withHidden(store, board, { ...choicesFor(board), ...choice });
+  return withHidden(store, board, { ...choicesFor(board), ...choice }, range);
 }
 
 /** Sorts a table by a column of numbers, as it opens. A missing value is the lowest. */

@@ -35,10 +35,6 @@ export interface Panel {
   };
   readonly maxDataPoints?: number;
   readonly interval?: string;
-  readonly timeFrom?: string;
-  /** The variable for whose values Grafana repeats the panel. */
-  readonly repeat?: string;
-  readonly maxPerRow?: number;
   /** Those of a collapsed row. */
   readonly panels?: readonly Panel[];
   readonly transformations?: readonly {
@@ -194,6 +190,7 @@ export const choices = {
   group: '.*',
   pool: '.*',
   priority: '1000',
+  default_from: 'now-7d',
   node: caseNodes.underPressure,
 } as const;
 
@@ -218,6 +215,7 @@ export function interpolate(
   const values: Chosen = {
     ...chosen,
     '__to:date:seconds': String(endSeconds),
+    __url_time_range: 'from=now-7d&to=now',
     __range: `${rangeSeconds}s`,
     __range_s: String(rangeSeconds),
     __interval_ms: String(stepSeconds * 1000),
@@ -265,34 +263,6 @@ export async function withHidden(
     all[name] = texts.flatMap((labels) => pattern.exec(`{${labels}}`)?.[1] ?? []).join('|');
   }
   return all;
-}
-
-export interface PanelCopy {
-  readonly panel: Panel;
-  readonly chosen: Chosen;
-}
-
-/** The panel, or its copies from left to right if Grafana repeats it for all values of a variable. */
-export async function copiesOf(
-  store: Reader,
-  board: Board,
-  panel: Panel,
-  chosen: Chosen,
-): Promise<readonly PanelCopy[]> {
-  const { repeat, maxPerRow = 4, gridPos } = panel;
-  if (repeat === undefined) return [{ panel, chosen }];
-  const series = await ask(store, { expr: variableQueries(board).get(repeat) ?? '', instant: true }, chosen);
-  const values = series.flatMap(({ metric }) => metric[repeat] ?? []).sort((a, b) => a.localeCompare(b));
-  const w = 24 / Math.min(maxPerRow, values.length);
-  return values.map((value, i) => ({
-    panel: {
-      ...panel,
-      id: panel.id + i,
-      title: panel.title.replace(`$${repeat}`, value),
-      gridPos: { ...gridPos, w, x: (i * w) % 24 },
-    },
-    chosen: { ...chosen, [repeat]: value },
-  }));
 }
 
 export const isReal = ({ metric }: Series): boolean => !Object.values(metric).includes(placeholder);

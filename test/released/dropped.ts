@@ -10,6 +10,21 @@ export const dropped = {
   columns: [],
   /** Folders of rule files and dashboards. */
   folders: [],
+  /** Titles of panels and rows. */
+  panels: [
+    'All workloads',
+    'Workloads by excess over their request',
+    'Requests to change',
+    'Workloads that can free the most',
+    'What each change adds or frees',
+    'Workloads to change, in all classes and groups',
+    'The plan',
+    'Patches add',
+    'Patches free',
+    'Pods over their request',
+    'Peak / request by hour, for the 8 highest, in all classes and groups',
+    'Worst rank',
+  ],
   links: [],
   chartValues: [],
 } as const;

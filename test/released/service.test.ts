@@ -151,7 +151,8 @@ describe('the service of the last release', () => {
   it.each(withPanels)('keeps the ids of the panels in %s, which links name', (file, { panels = {} }) => {
     const current = readJson(file).panels.flatMap((panel: Panel) => [panel, ...(panel.panels ?? [])]);
     const ids = current.map(({ id }: Panel) => String(id));
-    expect(missing(Object.keys(panels), ids).map((id) => panels[id])).toEqual([]);
+    const titles = missing(Object.keys(panels), ids).map((id) => panels[id] ?? '');
+    expect(missing(titles, dropped.panels)).toEqual([]);
   });
 
   it('keeps its chart values', () => {

@@ -1,19 +1,20 @@
 import { maxBy, minBy, select, sumBy } from '../../../src/base/prometheus/promql.ts';
+import { savingReasons } from '../../../src/plan/review/saving-table.ts';
 import type { PoolVerdict, SpareLimit } from '../../../src/rank/cluster/pools/pool-figures.ts';
+import { workloadKey } from '../../../src/show/alerts/promql.ts';
 import { type MetricFamily, metrics } from '../../../src/show/service/metrics/catalogue.ts';
-import { choice, idOf, layOut } from '../layout.ts';
+import { choice, idOf, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, counted, nodeFailures, type Shown, type Worded, zeroIsNone } from '../look.ts';
 import { sinceInstall } from '../panels.ts';
 import { inClusters, type MovableQuery } from '../queries.ts';
 import { stat, statRow, textSizes } from '../stats.ts';
-import { type Columns, table, yieldingName } from '../table.ts';
+import { type Columns, table } from '../table.ts';
 
 const poolKey = 'cluster, pool';
 const inPools = `${inClusters},pool=~"$pool"`;
 const bytes = { unit: 'bytes' } as const;
 const share = { unit: 'percentunit', decimals: 0, level: 'fullness' } as const;
-const shareBar = { ...share, level: 'ofRequest', fullBar: 1 } as const;
 const spare: Shown = { 0: { text: '0', color: colors.warning }, 10: { text: '10+', color: 'text' } };
 
 const ofPool = ({ name }: MetricFamily): string => maxBy(poolKey, select(name, inPools));
@@ -46,7 +47,7 @@ function totalOf(metric: MetricFamily): string {
   return `sum(${known}) > 0 or max(${countOrScales(metric)}) unless on () (${unknown})`;
 }
 
-const removalTile = { ...removalLook, noValue: 'Unknown', width: 4 } as const;
+const removalTile = { ...removalLook, noValue: 'Unknown', width: 5 } as const;
 const totalMeaning = 'The sum over the chosen pools that have a count.';
 
 const headline = [
@@ -59,7 +60,7 @@ const headline = [
   stat({
     ...removalTile,
     title: 'Can remove after changes',
-    width: 6,
+    width: 7,
     description: `${totalMeaning} ${afterMeaning}`,
     expr: totalOf(metrics.poolRemovableNodesAfterPlan),
   }),
@@ -68,7 +69,7 @@ const headline = [
     description:
       "The highest shares of the whole cluster's allocatable memory that pods requested and used in the window. Of several clusters, the highest.",
     noValue: 'Unknown',
-    width: 8,
+    width: 5,
     values: [
       { name: 'Requested', expr: `max(${select(metrics.clusterPeakRequests.name, inClusters)})` },
       { name: 'Used', expr: `max(${select(metrics.clusterPeak.name, inClusters)})` },
@@ -81,7 +82,7 @@ const headline = [
     shown: zeroIsNone,
     level: 'anyIsWithin',
     noValue: 'No plan yet',
-    width: 6,
+    width: 7,
     expr: `sum(${ofNamespace(metrics.namespaceFreed)})`,
     ...bytes,
   }).id(idOf({ type: 'stat', title: 'Can be freed, all pools' })),
@@ -121,25 +122,28 @@ const labelsOf = ({ name }: MetricFamily, labels: string): string =>
 
 const pools = table({
   title: 'Pools',
-  description: `Peaks are shares of the memory that was allocatable at that time. Can remove: ${removalMeaning} After changes: ${afterMeaning} The last column appears only if a pool can't survive the failure of a node.`,
+  description: `Peaks are shares of the memory that was allocatable at that time. Can remove: ${removalMeaning} After changes: ${afterMeaning} The last column has a text only if a pool can't survive the failure of a node.`,
   width: 24,
-  height: 6,
-  sortBy: 'Memory',
+  height: 8,
+  hasSentences: true,
+  sortBy: 'Allocatable',
   descending: true,
-  labels: [
-    labelsOf(metrics.poolInfo, 'verdict'),
-    `${labelsOf(metrics.poolSpareInfo, 'limit')} and on (${poolKey}) ${ofPool(metrics.poolBusiestSpareNodes)} == 0`,
-  ],
   columns: {
-    Pool: { label: 'pool', links: links.pool, minPixels: 110 },
-    Nodes: { expr: ofPool(metrics.poolNodes) },
-    Memory: { expr: ofPool(metrics.poolAllocatable), ...bytes, pixels: 100 },
-    'Peak requested': { expr: ofPool(metrics.poolPeakRequests), ...shareBar, minPixels: 122 },
-    'Peak used': { expr: ofPool(metrics.poolPeak), ...shareBar, minPixels: 122 },
-    'Can remove': { expr: countOrScales(metrics.poolRemovableNodes), ...removalLook, pixels: 100 },
-    'After changes': { expr: countOrScales(metrics.poolRemovableNodesAfterPlan), ...removalLook },
-    Verdict: { label: 'verdict', shown: verdicts, pixels: 170 },
-    'If a node fails': { label: 'limit', shown: plain(limits), pixels: 160 },
+    Pool: { label: 'pool', links: links.pool },
+    Nodes: { expr: ofPool(metrics.poolNodes), pixels: 62 },
+    Allocatable: { expr: ofPool(metrics.poolAllocatable), ...bytes, pixels: 124 },
+    'Peak requested': { expr: ofPool(metrics.poolPeakRequests), ...share, pixels: 90 },
+    'Peak used': { expr: ofPool(metrics.poolPeak), ...share, pixels: 60 },
+    'Can remove': { expr: countOrScales(metrics.poolRemovableNodes), ...removalLook, pixels: 94 },
+    'After changes': { expr: countOrScales(metrics.poolRemovableNodesAfterPlan), ...removalLook, pixels: 94 },
+    Verdict: { label: 'verdict', from: labelsOf(metrics.poolInfo, 'verdict'), shown: verdicts, pixels: 126 },
+    'If a node fails': {
+      label: 'limit',
+      from: `${labelsOf(metrics.poolSpareInfo, 'limit')} and on (${poolKey}) ${ofPool(metrics.poolBusiestSpareNodes)} == 0`,
+      shown: plain(limits),
+      isFiltered: false,
+      pixels: 136,
+    },
   },
 });
 
@@ -162,7 +166,6 @@ const poolWeek = sinceInstall({
   },
 })
   .repeat('pool')
-  .repeatDirection('h')
   .maxPerRow(4);
 
 function wasteColumns(sum: (vector: string) => string): Columns {
@@ -172,23 +175,27 @@ function wasteColumns(sum: (vector: string) => string): Columns {
       expr: sum(ofNamespace(metrics.namespaceFreed)),
       ...amount,
       level: 'anyIsWithin',
-      fullBar: 'highest',
-      minPixels: 124,
+      pixels: 100,
     },
-    'Unused at peak': { expr: sum(ofNamespace(metrics.namespaceUnused)), ...amount },
-    'Over request': { expr: sum(ofNamespace(metrics.namespaceMissing)), ...amount, level: 'anyIsOver' },
+    'Unused at peak': { expr: sum(ofNamespace(metrics.namespaceUnused)), ...amount, pixels: 80 },
+    'Missing at peak': {
+      expr: sum(ofNamespace(metrics.namespaceMissing)),
+      ...amount,
+      level: 'anyIsOver',
+      pixels: 80,
+    },
   };
 }
 
 const wasteTable = { width: 12, height: 7, sortBy: 'Freed by patches', descending: true } as const;
-const columnMeanings = `${wasteMeaning} Over request is what the peaks of workloads exceed their requests by.`;
+const columnMeanings = `${wasteMeaning} Missing is what the peaks of workloads exceed their requests by.`;
 
 const teams = table({
   ...wasteTable,
   title: 'Memory requests by team, all pools',
   description: `Teams need --team-label. ${columnMeanings}`,
   columns: {
-    Team: { label: 'team', pixels: 150 },
+    Team: { label: 'team' },
     ...wasteColumns((vector) => `label_replace(${sumBy('team', vector)}, "team", "(no team)", "team", "")`),
   },
 });
@@ -198,8 +205,31 @@ const namespaces = table({
   title: 'Memory requests by namespace, all pools',
   description: columnMeanings,
   columns: {
-    Namespace: { label: 'namespace', links: links.namespace, ...yieldingName },
+    Namespace: { label: 'namespace', links: links.namespace, isFiltered: false },
     ...wasteColumns((vector) => sumBy('cluster, namespace', vector)),
+  },
+});
+
+const saving = maxBy(`${workloadKey}, reason`, select(metrics.workloadSaving.name, inClusters));
+const savingCounts = `count by (reason) (${saving})`;
+const withStep = `label_replace(${savingCounts}, "step", "$1", "reason", "(.*)")`;
+const savingTexts = (part: 'words' | 'step'): Shown =>
+  plain(Object.fromEntries(Object.entries(savingReasons).map(([id, texts]) => [id, texts[part] || '–'])));
+
+const savings = table({
+  title: 'Where requests can be lowered, all pools',
+  description:
+    'What lower requests would free in the chosen clusters, by what is in their way. Each workload is in one row, as in `kubectl evictrank review`, whose commands and flags the steps name.',
+  noValue: 'No request can be lowered, the plan is not ready',
+  width: 24,
+  height: 8,
+  sortBy: 'Memory',
+  descending: true,
+  columns: {
+    Memory: { expr: sumBy('reason', saving), ...bytes, pixels: 110 },
+    Workloads: { expr: withStep },
+    State: { label: 'reason', shown: savingTexts('words'), isFiltered: false },
+    Step: { label: 'step', from: withStep, shown: savingTexts('step'), isFiltered: false },
   },
 });
 
@@ -216,10 +246,11 @@ const nodes = table({
   columns: {
     Node: { label: 'node', links: links.node, pixels: 430 },
     Pool: { label: 'pool', links: links.pool },
-    Allocatable: { expr: inChosenPools(ofNode(metrics.nodeMemoryAllocatable)), ...bytes },
+    Allocatable: { expr: inChosenPools(ofNode(metrics.nodeMemoryAllocatable)), ...bytes, pixels: 124 },
     'Requested now': {
       expr: inChosenPools(`${ofNode(metrics.nodeMemoryRequests)} / ${ofNode(metrics.nodeMemoryAllocatable)}`),
-      ...shareBar,
+      ...share,
+      pixels: 140,
     },
   },
 });
@@ -229,26 +260,29 @@ const requestedShare = (metric: MetricFamily): string =>
 
 const plan = table({
   title: 'Pools now and after the plan',
-  description: `Requested and Spare are about the pods that run now, before and after the changes of \`evictrank review\`. Survives failure of: ${failureMeaning} A pool with room has evictions if single nodes fill up. Nodes are grouped by size, role and taints if kube-state-metrics does not export their pool label: run \`evictrank check\`.`,
+  description: `Requested and Spare are about the pods that run now, before and after the changes of \`evictrank review\`. Survives failure of: ${failureMeaning} Evictions are those for memory. A pool with room has them if single nodes fill up. Nodes are grouped by size, role and taints if kube-state-metrics does not export their pool label: run \`evictrank check\`.`,
   width: 24,
-  height: 6,
-  labels: [labelsOf(metrics.poolSpareInfo, 'guessed')],
+  height: 7,
+  hasSentences: true,
   sortBy: 'Requested',
   descending: true,
   columns: {
     Pool: { label: 'pool', links: links.pool },
     Requested: { expr: requestedShare(metrics.poolRequests), ...share, pixels: 115 },
-    'Requested after': { expr: requestedShare(metrics.poolPlannedRequests), ...share },
+    'After the plan': { expr: requestedShare(metrics.poolPlannedRequests), ...share },
     'Spare now': { expr: ofPool(metrics.poolSpareNodes), shown: spare },
     'Spare after': { expr: ofPool(metrics.poolPlannedSpareNodes), shown: spare },
     'Survives failure of': {
       expr: countOrScales(metrics.poolBusiestSpareNodes),
       ...nodeCount,
       shown: failures,
+      pixels: 100,
     },
-    'Memory evictions': { expr: ofPool(metrics.poolEvictions), level: 'anyIsWarning' },
+    Evictions: { expr: ofPool(metrics.poolEvictions), level: 'anyIsWarning' },
     'Nodes are grouped by': {
       label: 'guessed',
+      from: labelsOf(metrics.poolSpareInfo, 'guessed'),
+      isFiltered: false,
       shown: plain({ true: 'Their size, role and taints', false: 'Their pool label' }),
     },
   },
@@ -260,10 +294,8 @@ export const capacity = layOut({
     'Whether each pool of nodes had enough memory at its busiest time, where nodes can be removed, and which teams request memory that they do not use.',
   from: 'now-7d',
   refresh: '15m',
-  variables: [
-    choice('cluster', 'Cluster', metrics.poolNodes.name, 'all'),
-    choice('pool', 'Pool', select(metrics.poolNodes.name, inClusters), 'all'),
-  ],
-  answer: [...headline, pools, teams, namespaces],
+  pagePath: 'capacity',
+  variables: [variables.cluster, choice('pool', 'Pool', select(metrics.poolNodes.name, inClusters), 'all')],
+  answer: [...headline, pools, teams, namespaces, savings],
   details: { 'Each pool since the install': [poolWeek], 'Nodes, and the effect of the plan': [plan, nodes] },
 });

@@ -3,11 +3,11 @@ import { tightRatio } from '../../../src/rank/ranking/signal-state.ts';
 import { nodeKey } from '../../../src/show/alerts/promql.ts';
 import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
+import { column } from '../columns.ts';
 import { allDangers, dangerTiles, firstDangers, importantPods, nodeCounts } from '../danger-panels.ts';
 import { endTables, killRate, timeLine, timeLineVariables } from '../ending-panels.ts';
 import { choice, idOf, layOut, variables } from '../layout.ts';
 import { limitPanel } from '../limit-panel.ts';
-import { links } from '../links.ts';
 import { counted, nodeFailures, states, yesIsBad } from '../look.ts';
 import { nextPods } from '../next-pods.ts';
 import { timeSeries, week } from '../panels.ts';
@@ -60,8 +60,8 @@ const allNodes = table({
   height: 10,
   sortBy: 'State',
   columns: {
+    ...column.node,
     State: { expr: sortableStateOf(inClusters), shown: states, hasFractions: true, pixels: 85 },
-    Node: { label: 'node', links: links.node },
     'Memory left': { expr: headroom, unit: 'bytes', level: 'headroom' },
     'Lowest sample': {
       expr: nodeValue(metrics.nodeLowestHeadroom, inClusters),
@@ -72,20 +72,20 @@ const allNodes = table({
       expr: nodeValue(metrics.nodeDays, 'threshold="reached"', inClusters),
       level: 'anyIsWarning',
     },
-    'Disk left': { expr: diskShare, pixels: 75, unit: 'percentunit', level: 'headroomShare' },
+    'Disk left': { expr: diskShare, unit: 'percentunit', level: 'headroomShare' },
     'Pods over': {
       expr: `${sumBy(nodeKey, overRequest)} or 0 * (${nodeValue(metrics.nodeComplete, inClusters)} == 1)`,
       level: 'anyIsOver',
     },
-    Uncertain: { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), pixels: 80, shown: yesIsBad },
-    Pressure: { expr: nodeValue(metrics.nodePressure, inClusters), pixels: 75, shown: yesIsBad },
+    Uncertain: { expr: nodeValue(metrics.nodeOrderUncertain, inClusters), pixels: 86, shown: yesIsBad },
+    Pressure: { expr: nodeValue(metrics.nodePressure, inClusters), shown: yesIsBad },
   },
 });
 
-/** The danger of a node concerns all its pods, so this picker applies only to the tables of pods. */
+/** The danger of a node concerns all its pods, so this picker applies only to the tables of pods in collapsed rows. */
 const namespaces = choice(
   'namespace',
-  'List pods of namespace',
+  'Namespace in details',
   select(metrics.workloadReplicas.name, inClusters),
   'all',
 );
@@ -93,9 +93,10 @@ const namespaces = choice(
 export const cluster = layOut({
   board: 'cluster',
   description: 'Is anything in danger, and who is next?',
-  from: 'now-6h',
+  from: `now-${week}`,
   // The time line reads a week at each refresh.
   refresh: '2m',
+  pagePath: 'overview',
   variables: [variables.cluster, namespaces, variables.priority, ...timeLineVariables],
   answer: [
     nodeCounts,
@@ -107,10 +108,7 @@ export const cluster = layOut({
   details: {
     'All dangers': [...dangerTiles, ...allDangers],
     'All nodes': [allNodes, trend],
-    'Evicted and killed pods': [
-      ...endTables(inNamespaces).map((panel) => panel.timeFrom(week)),
-      killRate(inNamespaces),
-    ],
+    'Evicted and killed pods': [...endTables(inNamespaces), killRate(inNamespaces)],
     'Important pods and limits': [importantPods, limitPanel],
   },
 });

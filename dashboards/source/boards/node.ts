@@ -3,17 +3,19 @@ import { maxBy, minBy, select } from '../../../src/base/prometheus/promql.ts';
 import { everyPod, nodeKey, podKey } from '../../../src/show/alerts/promql.ts';
 import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
+import { column, inMebibytes } from '../columns.ts';
 import { endTables } from '../ending-panels.ts';
 import { countedEvictions } from '../ending-queries.ts';
+import { hiddenList } from '../hidden-lists.ts';
 import { layOut, marks, variables } from '../layout.ts';
-import { links } from '../links.ts';
-import { colors, evictedNow, groups, states } from '../look.ts';
-import { barGauge, rankCaveat, timeSeries } from '../panels.ts';
+import { colors, states } from '../look.ts';
+import { barGauge, timeSeries } from '../panels.ts';
 import {
+  afterCluster,
+  atEnd,
   evictableOf,
   headroomOf,
   labeled,
-  memoryRankOf,
   nextPodOf,
   nodeValue,
   onNode,
@@ -21,10 +23,10 @@ import {
   podValue,
   stateOf,
 } from '../queries.ts';
+import { knownPodRanks, podRanks, rankMeaning, rankNames } from '../ranks.ts';
 import { nameStat, stat, textSizes, tile } from '../stats.ts';
-import { table, yieldingName } from '../table.ts';
+import { table } from '../table.ts';
 
-const rank = podValue(metrics.podEvictionRiskRank, 'basis="now"', onNode);
 const usage = podValue(metrics.podMemoryUsage, onNode);
 const outsidePods = nodeValue(metrics.nodeMemoryOutsidePods, onNode);
 const request = podValue(metrics.podMemoryRequest, onNode);
@@ -69,7 +71,7 @@ const verdict = [
     title: 'Left until evictions',
     description: 'Negative while the kubelet evicts. For inodes, see "Headroom over time".',
     noValue: 'Not known in bytes',
-    width: 5,
+    width: 6,
     expr: ofWorstSignal({
       memory: labeled(headroomOf(onNode), 'of', 'Memory'),
       disk: labeled(diskHeadroom, 'of', 'Disk'),
@@ -80,12 +82,12 @@ const verdict = [
   }).text(textSizes(22, 36)),
   nameStat({
     title: 'Cause',
-    description: `Of the first danger of this node. A pod is named with its rank, because others may be evicted before it. ${rankCaveat}`,
+    description: `Of the first danger of this node. A pod is named with its rank, because others may be evicted before it. If some priorities are unknown, that rank is the earliest possible.`,
     noValue: 'None known',
-    width: 6,
+    width: 5,
     expr: `${rankedCause} or on (${nodeKey}) ${firstDanger}`,
     label: 'cause',
-  }),
+  }).text(textSizes(15, 15)),
   nameStat({
     title: 'Next pod',
     description:
@@ -98,41 +100,57 @@ const verdict = [
   dataAge(4),
 ];
 
+const step = nameStat({
+  title: 'Step to take',
+  description:
+    'The safest command that helps against the first danger of this node. `kubectl evictrank NODE` has the further steps.',
+  noValue: 'None known',
+  width: 24,
+  height: 2,
+  expr: afterCluster(
+    ':',
+    `bottomk by (${nodeKey}) (1, ${select(metrics.dangerPosition.name, onNode, 'step!=""')})`,
+  ),
+  label: 'step',
+}).text(textSizes(15, 15));
+
 const forDisk = 'cause=~".*fs.available"';
 const needsExporter =
   'For disk, this needs ephemeral_storage_pod_usage from k8s-ephemeral-storage-metrics, and a node with one filesystem.';
-const half = { width: 12, height: 7 } as const;
-const podName = '{{cluster}} {{namespace}}/{{pod}}';
+const height = 7;
+/** With its namespace, a long name would push the amount out of sight. */
+const podName = '{{cluster}} {{pod}}';
 
 const diskRank = `(${select(metrics.nodeDiskEvictionRank.name, onNode)} or ${select(metrics.podDangerRank.name, forDisk, onNode)})`;
 
+const memoryRank = `(${select(metrics.podKernelRank.name, onNode)} or on (${nodeKey}) ${knownPodRanks(onNode)})`;
+
 const queue = table({
-  ...half,
+  width: 14,
+  height,
   title: 'Next in line',
-  description: `How much more can be used on the node, at least, before each pod is evicted. ${rankCaveat} With --metrics.compact, only the first pods have an amount. ${needsExporter}`,
-  noValue: 'The order is unknown. Run kubectl evictrank NODE',
+  description: `How much more can be used on the node, at least, before each pod is evicted. ${rankMeaning} With --metrics.compact, only the first pods have an amount. ${needsExporter}`,
+  noValue: 'The order is unknown (kubectl evictrank NODE says why)',
   sortBy: '#',
   columns: {
     '#': {
-      expr: minBy(podKey, ofWorstSignal({ memory: memoryRankOf(onNode), disk: diskRank })),
+      expr: minBy(podKey, ofWorstSignal({ memory: memoryRank, disk: diskRank })),
+      shown: rankNames,
       pixels: 55,
     },
-    Pod: { label: 'pod', links: links.pod, ...yieldingName },
-    'Evicted after': {
-      expr: ofWorstSignal({
+    ...column.pod,
+    ...column.evictedAfter(
+      ofWorstSignal({
         memory: podValue(metrics.podEvictionDistance, onNode),
         disk: podValue(metrics.podDangerDistance, forDisk, onNode),
       }),
-      ...bytes,
-      shown: evictedNow,
-      pixels: 125,
-    },
-    Namespace: { label: 'namespace' },
+    ),
   },
 });
 
 const largest = barGauge({
-  ...half,
+  width: 10,
+  height,
   title: 'Largest users',
   description: `The largest pod is often not evicted first. ${needsExporter}`,
   noValue: 'Usage by pod is unknown',
@@ -150,7 +168,7 @@ const trendHeight = 9;
 
 const trends = [
   timeSeries({
-    width: 13,
+    width: 12,
     height: trendHeight,
     title: 'Headroom over time',
     isHeadroom: true,
@@ -165,7 +183,7 @@ const trends = [
     colorsByEnding: { Memory: colors.within, Disk: colors.other },
   }),
   timeSeries({
-    width: 11,
+    width: 12,
     height: trendHeight,
     title: 'Memory by pod',
     description:
@@ -185,49 +203,49 @@ const diskTrend = timeSeries({
   description: `Ephemeral storage of the largest pods. ${needsExporter}`,
   noValue: 'Needs ephemeral_storage_pod_usage',
   ...bytes,
-  leading: { legend: '{{cluster}} {{pod}}', expr: diskUsage },
+  leading: { legend: podName, expr: diskUsage },
 }).interval('1m');
 
 const order = table({
   title: 'Order for memory',
   description:
-    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Evicted after is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. A pod has no rank if its priority is unknown, and the others then have their earliest rank: set --priority-classes. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead. With --metrics.compact, only pods at risk have amounts.',
-  noValue:
-    'No pod is ranked: the memory usage of this node is missing, or it has only pods that are never evicted',
+    'The kubelet compares the group (no stats, over request, within request), then the priority (lower first), then usage minus request (more first). Evicted after is how much more memory the pods of the node can use before this one is evicted. Tied pods share a rank. A pod has ? if its priority is unknown, and the others then have their earliest rank, with ≥: set --priority-classes. On a node without a memory threshold, the kernel kills in the order of Kernel rank instead. With --metrics.compact, only pods at risk have amounts.',
+  noValue: 'The memory usage of this node is missing, it has only pods that are never evicted',
   width: 24,
   height: 11,
-  sortBy: 'Rank',
-  labels: [ranked(maxBy(`${podKey}, qos_class`, everyPod(onNode))), evictable],
+  sortBy: '#',
   columns: {
-    Rank: { expr: rank },
-    Pod: { label: 'pod', links: links.pod, ...yieldingName },
-    Namespace: { label: 'namespace' },
-    Group: { label: 'group', shown: groups },
-    Priority: { expr: ranked(podValue(metrics.podPriority, onNode)) },
-    'Over request': { expr: ranked(`${usage} - ${request}`), ...bytes },
-    Request: { expr: ranked(request), ...bytes },
-    'Evicted after': {
-      expr: ranked(podValue(metrics.podEvictionDistance, onNode)),
-      ...bytes,
-      level: 'headroom',
-    },
-    'QoS class': { label: 'qos_class' },
-    'Kernel rank': { expr: ranked(podValue(metrics.podKernelRank, onNode)) },
+    '#': { expr: podRanks(onNode, evictable), shown: rankNames, pixels: 50 },
+    ...column.pod,
+    ...column.evictedAfter(ranked(podValue(metrics.podEvictionDistance, onNode))),
+    ...column.qosClass(ranked(maxBy(`${podKey}, qos_class`, everyPod(onNode)))),
+    ...column.group(evictable),
+    Priority: { expr: ranked(podValue(metrics.podPriority, onNode)), pixels: 86 },
+    'Over request': { ...inMebibytes(ranked(`${usage} - ${request}`)), pixels: 80 },
+    'Kernel rank': { expr: ranked(podValue(metrics.podKernelRank, onNode)), pixels: 62 },
   },
 });
+
+const watched = `last_over_time(${atEnd(`${select(metrics.nodeComplete.name, onNode)}[1h]`)})`;
 
 export const node = layOut({
   board: 'node',
   description: 'What is this node short of, what uses it, and which pods does the kubelet evict first?',
   from: 'now-6h',
-  variables: [variables.cluster, variables.node],
+  pagePath: `nodes/$node?at=\${${'__to:date:iso'}}&cluster=\${${'its_cluster:pipe'}}`,
+  variables: [
+    variables.cluster,
+    variables.node,
+    // The link to the web UI can't use the picker, whose "All" is a regular expression.
+    hiddenList('its_cluster', `topk(1, ${select(metrics.nodeComplete.name, onNode)})`, 'cluster'),
+  ],
   annotations: [
     marks({
       name: 'Evictions',
-      expr: countedEvictions(onNode, 'node=~"$node|"'),
+      expr: `${countedEvictions('node=~"$node|"')} and on (${nodeKey}) ${watched}`,
       text: '{{eviction_signal}}',
     }),
   ],
-  answer: [...verdict, largest, queue, ...trends],
+  answer: [...verdict, step, largest, queue, ...trends],
   details: { Details: [order, diskTrend, ...endTables(onNode)] },
 });

@@ -85,14 +85,14 @@ const completeness = [
     sortBy: 'State',
     columns: {
       Extra: { label: 'extra' },
-      State: { expr: `min by (extra) (${metrics.extraSuccess.name})`, shown: upDown },
+      State: { expr: `min by (extra) (${metrics.extraSuccess.name})`, shown: upDown, pixels: 80 },
       Duration: { expr: `max by (extra) (${metrics.extraDuration.name})`, unit: 's' },
     },
   }),
   table({
     title: 'Input problems',
     description: 'By kind. `evictrank check` explains each and how to solve it.',
-    noValue: 'No problems found',
+    noValue: 'No problem was found',
     ...short,
     sortBy: 'Kind',
     columns: {
@@ -111,7 +111,7 @@ const completeness = [
     ...short,
     sortBy: 'Refresh',
     columns: {
-      Refresh: { expr: `min by (cluster) (${metrics.clusterUp.name})`, shown: upDown },
+      Refresh: { expr: `min by (cluster) (${metrics.clusterUp.name})`, shown: upDown, pixels: 100 },
       'Missing inputs': {
         expr: `max by (cluster) (${metrics.clusterInputProblems.name})`,
         level: 'anyIsWarning',
@@ -216,6 +216,7 @@ export const service = layOut({
   description: 'Are the numbers of the other dashboards fresh and complete, and what do they cost?',
   from: 'now-6h',
   refresh: '5m',
+  pagePath: 'data',
   variables: [],
   answer: [...now, ...completeness],
   rows: { 'Refreshes, queries and process': work.map((panel) => panel.maxDataPoints(points)) },

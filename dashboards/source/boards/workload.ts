@@ -1,39 +1,37 @@
-import { LineInterpolation, VisibilityMode } from '@grafana/grafana-foundation-sdk/common';
+import {
+  AxisPlacement,
+  GraphDrawStyle,
+  LineInterpolation,
+  VisibilityMode,
+} from '@grafana/grafana-foundation-sdk/common';
 import { mebibyte } from '../../../src/base/foundation/byte-units.ts';
 import { maxBy, select } from '../../../src/base/prometheus/promql.ts';
 import { flagNotePattern } from '../../../src/explain/sizing/plan-entry.ts';
 import { everyPod, podKey, podNameKey, workloadKey } from '../../../src/show/alerts/promql.ts';
 import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
+import { column } from '../columns.ts';
 import { evictedPods, killsWithoutRestart, killsWithRestart } from '../ending-queries.ts';
 import {
   hasPlan,
   isReady,
+  newRequest,
   plannedRequest,
   planStatus,
   shownRatio,
-  undecidedRequest,
   withStatus,
 } from '../fit-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
 import { choice, layOut, markedPanelId, marks, variables } from '../layout.ts';
-import { links } from '../links.ts';
-import { colors, groups, killColor, noRequest, ratioNames, statuses } from '../look.ts';
-import {
-  fixedColor,
-  hoursOfWeek,
-  legendLine,
-  minStep,
-  rankCaveat,
-  theWindow,
-  timeSeries,
-  week,
-} from '../panels.ts';
+import { colors, groups, killColor, ratioNames, statuses } from '../look.ts';
+import { fixedColor, hoursOfWeek, legendLine, minStep, theWindow, timeSeries, week } from '../panels.ts';
 import { fewNames, namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
 import {
+  afterCluster,
   anyOf,
   atEnd,
   everyWorkload,
+  evictableOf,
   groupOf,
   inClusters,
   inStep,
@@ -43,8 +41,9 @@ import {
   seenWithin,
   workloadValue,
 } from '../queries.ts';
+import { podRanks, rankMeaning, rankNames, workloadRanks } from '../ranks.ts';
 import { nameStat, stat, statRow, textSizes, tileRow } from '../stats.ts';
-import { inMebibytes, ratioColumns, table } from '../table.ts';
+import { table } from '../table.ts';
 
 const inNamespace = `${inClusters},namespace="$namespace"`;
 const named = `${inNamespace},workload="$workload"`;
@@ -104,9 +103,6 @@ const writeCommand = (...flags: readonly string[]): string =>
 /** A note that ends with a flag to add gets the whole command. */
 const withCommand = (status: string): string =>
   `label_replace(${status}, "note", "$1: ${writeCommand('$2')}", "note", "${flagNotePattern}")`;
-/** Otherwise, the cluster's name reads as the subject of the sentence that follows it. */
-const afterCluster = (text: string, vector: string): string =>
-  `label_replace(${vector}, "cluster", "$1${text}", "cluster", "(.+)")`;
 
 const planSteps = [
   ...Object.entries(statuses).map(([id, look]) => ({
@@ -143,7 +139,7 @@ const step = tileRow({
   description:
     'Its status in `evictrank review`. FOLDER is the folder in Git that deploys it, such as the overlay of this cluster. If it is in danger, the command that helps now comes first. Of several clusters, the tiles show the one with the highest peak.',
   noValue: 'No plan yet',
-  width: 18,
+  width: 17,
   values: [
     {
       expr: afterCluster(
@@ -159,35 +155,32 @@ const step = tileRow({
       expr: afterCluster(textOf('after_cluster'), inShownCluster(one.expr)),
     })),
   ],
-}).text(textSizes(15, 24));
+}).text(textSizes(14, 22));
 
-const largeRaise = `${undecidedRequest(chosen)} unless ${workloadValue(metrics.workloadAdvisedRequest, chosen)}`;
 const request = workloadValue(metrics.workloadMemoryRequest, chosen);
-const newRequest = `${plannedRequest(chosen)} or ${largeRaise}`;
 
 const amounts = statRow({
   title: 'Request per pod',
   description:
     "Today's memory request, and the new one. Both are the pod's total, including sidecars. Open in evictrank has the amount for the manifest. A limit can hold the new one below what the workload needs.",
   noValue: 'Unknown',
-  width: 6,
+  width: 7,
   // The amount is exact, so that it can be compared with a manifest.
   unit: 'suffix:Mi',
   decimals: 0,
   values: [
     {
-      name: '{{cluster}} Now',
+      name: '{{cluster}} Request',
       expr: inShownCluster(`${request} / ${mebibyte}`),
     },
     {
-      name: '{{cluster}} Change to',
-      expr: inShownCluster(`(${newRequest}) / ${mebibyte}`),
+      name: '{{cluster}} New request',
+      expr: inShownCluster(`(${newRequest(chosen)}) / ${mebibyte}`),
     },
   ],
 }).text(textSizes(15, 24));
 
 const ofItsPods = (vector: string): string => `${vector} and on (${podKey}) ${everyPod(chosen)}`;
-const rankNow = ofItsPods(podValue(metrics.podEvictionRiskRank, 'basis="now"', inNamespace));
 const rank = select(metrics.podEvictionRiskRank.name, 'basis="now"', itsPods);
 
 const facts = [
@@ -206,24 +199,28 @@ const facts = [
     title: 'QoS class',
     description: 'The kubelet ignores it: it evicts by group, then by priority.',
     noValue: 'Unknown',
-    width: 5,
-    expr: maxBy('qos_class', everyPod(chosen)),
+    width: 4,
+    expr: maxBy(
+      'qos_class',
+      inShownCluster(select(metrics.workloadEarliestRank.name, chosen, 'qos_class!=""')),
+    ),
     label: 'qos_class',
   }),
   stat({
     title: 'Pods over request',
     description: 'Now. The kubelet evicts them before any pod that is within its request.',
     noValue: 'Unknown',
-    width: 5,
+    width: 6,
     expr: `count(${maxBy(podKey, ofItsPods(groupOf(`${inNamespace},group="exceeds_request"`)))}) or 0 * count(${groupOf(itsPods)})`,
     level: 'anyIsOver',
   }),
   stat({
-    title: 'Worst rank',
-    description: `Of the pod that is nearest the front on its node now. 1 is evicted first. ${rankCaveat}`,
-    noValue: 'None',
+    title: 'Earliest rank',
+    description: `Of the pod that is nearest the front on its node now. 1 is evicted first. ${rankMeaning}`,
+    noValue: 'Unknown',
     width: 5,
-    expr: `min(${rankNow})`,
+    expr: `min(${workloadRanks(chosen)})`,
+    shown: rankNames,
   }),
   dataAge(4),
 ].map((panel) => panel.height(3));
@@ -238,10 +235,20 @@ const limit = maxBy('cluster', `${limits} and on (${podNameKey}) ${containerCoun
 const dashed = { id: 'custom.lineStyle', value: { fill: 'dash', dash: [10, 6] } };
 const thick = { id: 'custom.lineWidth', value: 2 };
 
+/** As marks, the kills of a leak would hide the graph. These bars stay at its bottom. */
+const killBars = [
+  fixedColor(killColor),
+  { id: 'unit', value: 'none' },
+  { id: 'custom.drawStyle', value: GraphDrawStyle.Bars },
+  { id: 'custom.fillOpacity', value: 100 },
+  { id: 'custom.axisPlacement', value: AxisPlacement.Hidden },
+  { id: 'custom.axisSoftMax', value: 12 },
+];
+
 const usage = timeSeries({
   title: 'Usage of each pod',
   description:
-    "The highest working set in each step, with today's request and the one after the plan's change, which a limit can hold below what the workload needs. Usage and requests are the pod's total. The limit is that of the time, and is drawn only for pods with one container, not counting native sidecars. Red marks are evictions, and cyan ones OOM kills. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
+    "The highest working set in each step, with today's request and the one after the plan's change, which a limit can hold below what the workload needs. Usage and requests are the pod's total. The limit is that of the time, and is drawn only for pods with one container, not counting native sidecars. A peak before the window is drawn if it holds back a lower request. Red marks are evictions, and cyan bars at the bottom OOM kills. It is read from cAdvisor, so it includes replaced pods and the time before evictrank was installed.",
   noValue: 'Choose a workload at the top. This needs the series of cAdvisor',
   width: 24,
   height: 9,
@@ -250,7 +257,9 @@ const usage = timeSeries({
     '{{cluster}} {{pod}}': podPeaks(itsPods),
     '{{cluster}} Limit': limit,
     '{{cluster}} Request': today(metrics.workloadMemoryRequest),
-    '{{cluster}} Planned request': plannedRequest(chosen, atEnd),
+    '{{cluster}} New request': plannedRequest(chosen, atEnd),
+    '{{cluster}} Earlier peak': today(metrics.workloadEarlierPeak),
+    'OOM kills': `sum(${killsWithRestart(inNamespace, podsIn('pods'))} or ${killsWithoutRestart(itsPods)})`,
   },
 })
   .id(markedPanelId)
@@ -258,18 +267,20 @@ const usage = timeSeries({
   .maxDataPoints(6 * hoursOfWeek)
   .interval(minStep)
   .lineWidth(1)
-  .legend(legendLine('lastNotNull'))
+  .legend(legendLine())
   .overrideByQuery('A', [{ id: 'custom.hideFrom', value: { legend: true, tooltip: false, viz: false } }])
   .overrideByQuery('B', [fixedColor(colors.bad), thick])
   .overrideByQuery('C', [fixedColor(colors.over), thick])
-  .overrideByQuery('D', [fixedColor(colors.other), thick, dashed]);
+  .overrideByQuery('D', [fixedColor(colors.other), thick, dashed])
+  .overrideByQuery('E', [fixedColor(colors.neutral), thick, dashed])
+  .overrideByQuery('F', killBars);
 
 const half = { width: 12, height: 6 } as const;
 
 const ranks = timeSeries({
   ...half,
   title: 'Rank of its pods on their nodes',
-  description: `The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first. ${rankCaveat}`,
+  description: `The lowest and the highest rank in each step, since evictrank was installed. 1 is evicted first. If some priorities are unknown, a rank is the earliest possible.`,
   noValue: 'Not ranked: its pods are never evicted, their priority is unknown, or their nodes lack data',
   // A line for each pod is unreadable with more than a few.
   lines: { first: `min(${inStep('min', rank)})`, last: `max(${inStep('max', rank)})` },
@@ -309,23 +320,18 @@ const podsByGroup = timeSeries({
 
 const pods = table({
   title: 'Pods',
-  description: `Its current pods. Peak / request covers each pod's own life within the window. ${rankCaveat}`,
+  description: `Its current pods. Peak / request covers each pod's own life within the window. ${rankMeaning}`,
   noValue: 'It has no pods now',
   width: 24,
   height: 6,
-  sortBy: 'Rank',
-  labels: [
-    maxBy(`${podKey}, qos_class`, everyPod(chosen)),
-    maxBy(`${podKey}, group`, ofItsPods(groupOf(inNamespace))),
-  ],
+  sortBy: 'Memory rank',
   columns: {
-    Pod: { label: 'pod', links: links.pod },
-    Rank: { expr: rankNow },
-    ...ratioColumns(ofItsPods(podValue(metrics.podMemoryUsageRequestRatio, 'basis="peak"', inNamespace))),
-    Namespace: { label: 'namespace' },
-    'QoS class': { label: 'qos_class' },
-    Group: { label: 'group', shown: groups },
-    Node: { label: 'node', links: links.node },
+    ...column.pod,
+    ...column.ratio(ofItsPods(podValue(metrics.podMemoryUsageRequestRatio, 'basis="peak"', inNamespace))),
+    ...column.qosClass(maxBy(`${podKey}, qos_class`, everyPod(chosen))),
+    ...column.group(maxBy(`${podKey}, group`, ofItsPods(groupOf(inNamespace)))),
+    ...column.memoryRank(ofItsPods(podRanks(inNamespace, evictableOf(inNamespace)))),
+    ...column.node,
   },
 });
 
@@ -333,43 +339,53 @@ const clusters = table({
   title: 'Request and step in each cluster',
   description:
     "Amounts are the pod's total, including sidecars. Click the workload for the command of that cluster. A manifest that several clusters share needs the highest of their requests.",
-  noValue: 'Choose a workload at the top',
+  noValue: 'No workload is chosen at the top',
   width: 24,
   height: 6,
   sortBy: 'Peak',
   descending: true,
-  labels: [planStatus(chosen)],
   columns: {
-    Workload: { label: 'workload', links: links.workloadInRange },
-    Namespace: { label: 'namespace' },
-    'Pod request': { ...inMebibytes(request), shown: noRequest },
-    Peak: inMebibytes(workloadValue(metrics.workloadMemoryPeak, chosen)),
-    ...ratioColumns(shownRatio(chosen)),
-    'New pod total': inMebibytes(newRequest),
-    Status: { label: 'status', shown: statuses, pixels: 140 },
+    ...column.workload,
+    ...column.ratio(shownRatio(chosen)),
+    ...column.peak(workloadValue(metrics.workloadMemoryPeak, chosen)),
+    ...column.request(request),
+    ...column.newRequest(newRequest(chosen)),
+    ...column.status(planStatus(chosen)),
   },
 });
+
+const hours = statRow({
+  title: 'Share of the hours in the window',
+  description: 'Hours in which a pod was over its request, and hours for which Prometheus has its usage.',
+  noValue: 'Unknown',
+  width: 16,
+  height: 3,
+  unit: 'percentunit',
+  values: [
+    { name: '{{cluster}} Over request', expr: workloadValue(metrics.workloadTimeOverRequest, chosen) },
+    { name: '{{cluster}} With data', expr: workloadValue(metrics.workloadWindowCoverage, chosen) },
+  ],
+}).text(textSizes(14, 22));
+
+const limitToRaise = stat({
+  title: 'Limit to raise',
+  description: "Today's limit of a pod, if the recommended request is above it.",
+  noValue: 'None known',
+  width: 8,
+  height: 3,
+  unit: 'suffix:Mi',
+  decimals: 0,
+  expr: `${workloadValue(metrics.workloadMemoryLimitToRaise, chosen)} / ${mebibyte}`,
+}).text(textSizes(14, 22));
 
 export const oneWorkload = layOut({
   board: 'workload',
   description: 'How much memory did this workload use this week, and what should change?',
   from: `now-${week}`,
   refresh: '5m',
-  pagePath: `/#/workloads/$namespace/\${${'workload:percentencode'}}?kind=\${${'kind_and_cluster:pipe'}}`,
+  pagePath: `workloads/$namespace/\${${'workload:percentencode'}}?kind=\${${'kind_and_cluster:pipe'}}`,
   variables: [variables.cluster, ...ownVariables],
   annotations: [
-    marks({
-      name: 'OOM kills',
-      expr: killsWithRestart(inNamespace, podsIn('pods')),
-      text: '{{cluster}} {{pod}}',
-      isOnMarkedPanel: true,
-    }).iconColor(killColor),
-    marks({
-      name: 'OOM kills without restart',
-      expr: killsWithoutRestart(itsPods),
-      text: '{{cluster}} {{pod}}',
-      isOnMarkedPanel: true,
-    }).iconColor(killColor),
     marks({
       name: 'Evictions',
       expr: evictedPods(itsPods),
@@ -378,5 +394,8 @@ export const oneWorkload = layOut({
     }),
   ],
   answer: [step, amounts, ...facts, usage, pods, clusters],
-  details: { 'Ranks and groups since the install': [ranks, podsByGroup] },
+  details: {
+    'Ranks and groups since the install': [ranks, podsByGroup],
+    'What the step is based on': [hours, limitToRaise],
+  },
 });

@@ -1,7 +1,7 @@
 /** These readers find what each view tells the owner of a workload: "raise to 816Mi", "lower to 704Mi" or "keep". */
 
 import { parseAllDocuments } from 'yaml';
-import { workloadTableTitle } from '../../../dashboards/source/workload-tables.ts';
+import { changeTableTitle, workloadTableTitle } from '../../../dashboards/source/workload-tables.ts';
 import { mebibyte } from '../../../demo/cluster/units.ts';
 import type { ReviewJson } from '../../support/review.ts';
 import type { SmallPod } from '../small/small-cluster.ts';
@@ -71,8 +71,6 @@ function plannedStep(row: Row): string {
   return stepToBytes(row, plannedRequestBytes ?? (isHeld ? undefined : patchedRequestBytes));
 }
 
-const tableOfWorkloads = { file: 'workloads.json', title: workloadTableTitle };
-
 export const stepInView = {
   reviewJson: ofEach((_views, row) => plannedStep(row)),
   reviewTable: ofEach(async ({ screen }, row) => {
@@ -109,15 +107,15 @@ export const stepInView = {
   grafanaWorkload: ofEach(async ({ tile }, row) => {
     const choice = { namespace: row.namespace, workload: row.workload };
     const cells = await tile({ file: 'workload.json', title: 'Request per pod', choice });
-    return stepTo(row, mebibytesIn(cells['Change to']));
+    return stepTo(row, mebibytesIn(cells['New request']));
   }),
   grafanaList: async ({ table, review }) => {
-    const cells = new Map(
-      (await table(tableOfWorkloads)).map((one) => [`${one.Namespace}/${one.Workload}`, one]),
-    );
+    const rowsOf = (title: string) => table({ file: 'workloads.json', title });
+    const rows = [...(await rowsOf(workloadTableTitle)), ...(await rowsOf(changeTableTitle))];
+    const cells = new Map(rows.map((one) => [`${one.Namespace}/${one.Workload}`, one]));
     const listed = review.workloads.filter((row) => cells.has(nameOf(row)));
     return Object.fromEntries(
-      listed.map((row) => [nameOf(row), stepTo(row, mebibytesIn(cells.get(nameOf(row))?.['New pod total']))]),
+      listed.map((row) => [nameOf(row), stepTo(row, mebibytesIn(cells.get(nameOf(row))?.['New request']))]),
     );
   },
 } satisfies Record<string, Reader>;

@@ -1,5 +1,6 @@
 import { configurableDiskSignals } from '../../../base/config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../../base/kubelet/conditions.ts';
+import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { outsideBytes } from '../../../explain/advice/causes/system-use.ts';
 import { memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import { isSignalNearEviction } from '../../../rank/ranking/near-eviction.ts';
@@ -125,6 +126,15 @@ export const nodeGauges = {
         else if (now.group !== undefined) counts.push({ group: now.group, qosClass, pods: 1 });
       }
       for (const { group, qosClass, pods } of counts) add(pods, group, qosClass);
+    },
+  }),
+  nodeOpenOrder: node({
+    name: 'evictrank_node_open_order',
+    labels: ['group'],
+    help: 'Always 1. Only if a pod of this comparator group has no rank because its priority is unknown. The other pods of the group then have their earliest possible rank.',
+    samples({ pods }, add) {
+      const open = pods.filter(({ now }) => isRankOpen(now));
+      for (const group of new Set(open.map(({ now }) => now.group ?? ''))) add(1, group);
     },
   }),
   nodeComplete: node({

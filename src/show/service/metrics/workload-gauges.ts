@@ -102,6 +102,11 @@ export const standingGauges = {
     samples: ({ rank = 0, qosClass = '', group = '', pods }, add) =>
       add(rank, qosClass, pods.length > 0 ? group : 'no_pods'),
   }),
+  workloadOpenOrder: standing({
+    name: 'evictrank_workload_open_order',
+    help: 'Always 1. Only if evictrank_workload_earliest_rank is a lower bound, because a pod of unknown priority may be evicted earlier.',
+    samples: ({ rankIsLowerBound }, add) => rankIsLowerBound && add(1),
+  }),
   workloadRunningPodsRatio: standing({
     name: 'evictrank_workload_running_pods_peak_request_ratio',
     help: "Highest peak of the current pods, divided by today's request. Only while evictrank_workload_memory_peak_bytes is unknown.",

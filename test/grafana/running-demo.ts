@@ -1,21 +1,27 @@
+import type { DemoCluster } from '../../demo/cluster/description.ts';
 import { waitForFirstData } from '../../demo/first-data.ts';
 import { writeHistory } from '../../demo/history.ts';
 import { startLiveWriter } from '../../demo/live-writer.ts';
 import { findFreePort } from '../../demo/loopback.ts';
 import { writeRuleFiles } from '../../demo/rule-files.ts';
-import { startService } from '../../demo/service.ts';
+import { type DemoService, startService } from '../../demo/service.ts';
 import { writeServiceHistory } from '../../demo/service-history.ts';
 import { buildShownCluster } from '../../demo/shown-cluster.ts';
-import { startPrometheusWith } from '../support/prometheus.ts';
-import type { Store } from './store.ts';
+import { startPrometheusWith, type TestPrometheus } from '../support/prometheus.ts';
 
-export type DemoStore = Pick<Store, 'prometheus' | 'endSeconds'>;
+export interface RunningDemo {
+  readonly cluster: DemoCluster;
+  readonly prometheus: TestPrometheus;
+  readonly service: DemoService;
+  stop(): Promise<void>;
+}
 
 /** Takes the steps of docker-compose.yml with the built service, up to the moment at which Grafana starts. */
-export async function startRunningDemo(): Promise<DemoStore> {
+export async function startRunningDemo(prometheusPort: number): Promise<RunningDemo> {
   const cluster = buildShownCluster({ nowMs: Date.now() });
   const port = await findFreePort();
   const prometheus = await startPrometheusWith([], {
+    port: prometheusPort,
     ruleFiles: writeRuleFiles(`http://127.0.0.1:${port}`),
     scrapeTargets: { evictrank: `127.0.0.1:${port}` },
   });
@@ -31,7 +37,9 @@ export async function startRunningDemo(): Promise<DemoStore> {
   });
   const service = await startService(url, cluster, port);
   await waitForFirstData((expression) => prometheus.query(expression, Date.now()), console.log);
-  const store = { prometheus, endSeconds: Math.ceil(Date.now() / 1000) };
-  await Promise.all([service.stop(), writer.stop()]);
-  return store;
+  async function stop(): Promise<void> {
+    await Promise.all([service.stop(), writer.stop()]);
+    await prometheus.stop();
+  }
+  return { cluster, prometheus, service, stop };
 }

@@ -317,6 +317,7 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'workload.json, Request and step in each cluster, D': 'its leak gets no patch',
   'workload.json, Usage of each pod, D': 'its leak gets no patch',
   'workload.json, Usage of each pod, E': 'no earlier peak holds its request',
+  'workload.json, Usage of each pod, G': 'its containers restart',
   'workload.json, Pods in each group, A': 'its pods have stats',
   'workload.json, Pods in each group, D': 'its pods can be evicted',
   'node.json, Disk by pod, B': 'tied with A',

@@ -153,7 +153,7 @@ export function historyAnswers(storeOf: () => Store): void {
       return valuesOf(await ask(storeOf(), { ...(mark as Pick<Target, 'expr'>), rangeSeconds }, chosen))
         .length;
     };
-    const kills = (await drawn('workload.json', 'Usage of each pod')).at(-1) ?? [];
+    const kills = (await drawn('workload.json', 'Usage of each pod')).slice(-2).flat();
     expect(sumOf(kills)).toBe(killsOf('indexer'));
     const gone = evicted().filter(({ workload }) => workload.name === 'thumbnailer');
     expect(gone).not.toEqual([]);

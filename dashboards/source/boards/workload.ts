@@ -259,7 +259,8 @@ const usage = timeSeries({
     '{{cluster}} Request': today(metrics.workloadMemoryRequest),
     '{{cluster}} New request': plannedRequest(chosen, atEnd),
     '{{cluster}} Earlier peak': today(metrics.workloadEarlierPeak),
-    'OOM kills': `sum(${killsWithRestart(inNamespace, podsIn('pods'))} or ${killsWithoutRestart(itsPods)})`,
+    'OOM kills': `sum(${killsWithRestart(inNamespace, podsIn('pods'))})`,
+    'OOM kills without restart': `sum(${killsWithoutRestart(itsPods)})`,
   },
 })
   .id(markedPanelId)
@@ -273,7 +274,8 @@ const usage = timeSeries({
   .overrideByQuery('C', [fixedColor(colors.over), thick])
   .overrideByQuery('D', [fixedColor(colors.other), thick, dashed])
   .overrideByQuery('E', [fixedColor(colors.neutral), thick, dashed])
-  .overrideByQuery('F', killBars);
+  .overrideByQuery('F', killBars)
+  .overrideByQuery('G', killBars);
 
 const half = { width: 12, height: 6 } as const;
 

@@ -41,6 +41,7 @@
 - evictrank_workload_memory_peak_request_ratio
 - evictrank_workload_replicas
 - evictrank_workload_earliest_rank
+- evictrank_workload_open_order
 - evictrank_workload_running_pods_peak_request_ratio
 - evictrank_workload_higher_pod_peak_request_ratio
 - evictrank_workload_plan_status

@@ -112,7 +112,7 @@ test.each([false, true])(
       ).toEqual(
         first.length > 0 ? first : [[unknownNodes.length > 0 ? 'unknown' : 'fine', expect.any(String)]],
       );
-      const all = [...(await shown('Dangers of nodes')), ...(await shown('Dangers of workloads'))];
+      const all = [...(await shown('Dangers of nodes', 4)), ...(await shown('Dangers of workloads', 3))];
       expect(
         all
           .sort((a, b) => a.value - b.value)
@@ -121,7 +121,7 @@ test.each([false, true])(
             cause,
             step,
           ]),
-      ).toEqual(dangers.map(({ subject, cause, step }) => [subject, cause.name, step?.command]));
+      ).toEqual(dangers.map(({ subject, cause, step }) => [subject, cause.name, step?.command ?? '–']));
       for (const [title, count] of [
         ['Critical now', dangerCounts.now],
         ['At risk', dangerCounts.soon + dangerCounts.any_time],

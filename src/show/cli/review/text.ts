@@ -144,7 +144,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   const items = (lines: readonly string[]): readonly string[] =>
     lines.map((line) => `- ${escapeMarkdown(line)}`);
   const section = ({ title, lines }: Section): Block => headed(title, items(lines));
-  const isShort = report.source !== 'snapshot' && report.filters?.workloads === undefined;
+  const isShort = report.source !== 'snapshot' && report.filters === undefined;
   const omitted = report.workloads.some(({ oomKills }) => oomKills)
     ? detailColumns
     : [...detailColumns, 'OOM kills'];
@@ -188,7 +188,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   );
 }
 
-/** The CSV and the HTML report also have the workloads that can stay as they are, and these columns. */
+/** Markdown about a whole cluster leaves out these columns, and the workloads that can stay as they are. */
 const detailColumns = ['Pods', 'Time over', 'Evicted after', 'Class', 'Confidence'];
 
 /** The table of savings in Markdown, with its title. */

@@ -1,7 +1,7 @@
 /**
  * Healthy clusters, each with nodes to spare. `shop/api` needs a raise, and shares a quota with the job `shop/etl`. That job,
- * `front/web`, `logs/agent` and `kafka/brokers` request too much. `store/cart` and `data/batch` are sized right, and the
- * first has a native sidecar.
+ * `front/web`, `logs/agent` and `kafka/brokers` request too much. `store/cart` and `data/batch` are sized right, and
+ * half of each is a native sidecar.
  */
 
 import { always, type Life, type Pod, type World, weekHours, withPods } from './world.ts';
@@ -20,7 +20,7 @@ export const cart: Size = {
 };
 export const agent: Size = { workload: 'logs/agent', kind: 'DaemonSet', request: 512, usage: 100 };
 export const broker: Size = { workload: 'kafka/brokers', kind: 'StrimziPodSet', request: 2048, usage: 600 };
-const batch: Size = { workload: 'data/batch', kind: 'CronJob', request: 5632, usage: 4800 };
+const batch: Size = { workload: 'data/batch', kind: 'CronJob', request: 5632, usage: 4800, sidecar: 2816 };
 
 export interface Base {
   readonly name: string;

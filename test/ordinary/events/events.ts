@@ -137,8 +137,8 @@ export const events: readonly HarmlessEvent[] = [
   },
   { name: 'an upgrade of kube-state-metrics', apply: (world) => ({ ...world, upgrade: { at: 80 } }) },
   {
-    name: "an upgrade of kube-state-metrics with a chart that fills in the exporter's node",
-    apply: (world) => ({ ...world, upgrade: { at: 80, node: 'n0' } }),
+    name: "an earlier upgrade of kube-state-metrics, whose chart fills in the exporter's node",
+    apply: (world) => ({ ...world, upgrade: { at: 200, node: 'of-another-pool' } }),
   },
   { name: 'another hour of the day', hoursLater: 7 },
 ];

@@ -50,10 +50,7 @@ interface NodeRequestSource {
 
 /** The parts of a query for the requests that pods hold on their nodes. */
 interface HeldRequests {
-  /**
-   * A pod holds the sum of its containers and sidecars, or the request of its largest init container. These series have no node:
-   * since kube-state-metrics 2.21, those of init containers lack it, or a chart fills in the exporter's own.
-   */
+  /** A pod holds the sum of its containers and sidecars, or the request of its largest init container. */
   readonly amounts: string;
   /** This selector has the pods that are on a node. */
   readonly listed: string;
@@ -70,19 +67,26 @@ function heldRequests(
 ): HeldRequests {
   const { cluster, node, namespace, pod, uid, container } = scope.labels.ksm;
   const ofPod = [cluster, namespace, pod, uid];
-  const ofAmount = [...ofPod, 'resource'];
+  const ofAmount = [...ofPod, node, 'resource'];
   const main = series(onNodes, 'kube_pod_container_resource_requests', resources, `${node}!=""`, ...ofPods);
+  const listed = series(onNodes, 'kube_pod_info', `${node}!=""`, ...ofPods);
+  // Since kube-state-metrics 2.21, these series lack the node, or a chart fills in the exporter's own.
   const init = series(scope, 'kube_pod_init_container_resource_requests', resources, ...ofPods);
   const isSidecar = series(scope, 'kube_pod_init_container_info', 'restart_policy="Always"', ...ofPods);
-  const sidecars = `${init} and on (${labelList([...ofPod, container])}) ${isSidecar}`;
-  const running = sumBy(ofAmount, maxBy([...ofAmount, container], `${main} or ${sidecars}`));
+  // Sidecars add to the containers. Each other init container runs alone, so it gets a sum of its own.
+  const onContainer = `on (${labelList([...ofPod, container])})`;
+  const alone = `label_replace(${init} unless ${onContainer} ${isSidecar}, "alone", "$1", "${container}", "(.+)")`;
+  const ofInit = maxBy([...ofPod, 'resource', container, 'alone'], `${alone} or ${onContainer} ${init}`);
+  // Without uids, a pod that returns under its name is briefly on two nodes, which would fail the join.
+  const onPod = `on (${labelList(ofPod)})`;
+  const placed = `${ofInit} * ${onPod} group_left (${node}) topk by (${labelList(ofPod)}) (1, ${listed} and ${onPod} ${init})`;
+  const sums = sumBy([...ofAmount, 'alone'], `${maxBy([...ofAmount, container], main)} or ${placed}`);
   const hasFinished = `${series(scope, 'kube_pod_status_phase', 'phase=~"Succeeded|Failed"', ...ofPods)} == 1`;
-  const listed = series(onNodes, 'kube_pod_info', `${node}!=""`, ...ofPods);
   // A store without staleness markers still returns a deleted pod, but that pod has missed the last scrape of its node.
   const isScraped = `count_over_time(${series(onNodes, 'kube_node_info')}[2m]) > 1`;
   const isDeleted = `${listed} unless on (${labelList(ofPod)}) ${overRange(listed, '1m')} and on (${labelList([cluster, node])}) ${isScraped}`;
   return {
-    amounts: maxBy(ofAmount, `${running} or ${init}`),
+    amounts: maxBy(ofAmount, sums),
     listed,
     unlessEnded: `unless on (${labelList(ofPod)}) (${hasFinished} or (${isDeleted}))`,
   };
@@ -92,21 +96,17 @@ function heldRequests(
 function containerRequests(scope: QueryScope, onNodes: QueryScope): string {
   const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
   const { amounts, listed, unlessEnded } = heldRequests(scope, onNodes, 'resource!~".*storage|hugepages.*"');
-  const ofPod = labelList([cluster, namespace, pod, uid]);
-  const placed = groupBy([ofPod, node], listed);
-  // Without uids, a pod that returns under its name is briefly on two nodes, which would fail the join.
-  const onNode = `${amounts} * on (${ofPod}) group_left (${node}) topk by (${ofPod}) (1, ${placed})`;
-  const pods = `label_replace(${placed}, "resource", "pods", "", "")`;
-  return sumBy([cluster, node, 'resource'], `(${onNode} or ${pods}) ${unlessEnded}`);
+  const pods = `label_replace(${groupBy([cluster, namespace, pod, uid, node], listed)}, "resource", "pods", "", "")`;
+  return sumBy([cluster, node, 'resource'], `(${amounts} or ${pods}) ${unlessEnded}`);
 }
 
 /** Returns the memory request of each matching pod, with its node and controller. A pod without a request has 0. */
 export function podRequestsQuery(scope: QueryScope, ofPods: readonly string[]): string {
   const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
-  const ofPod = labelList([cluster, namespace, pod, uid]);
+  const onNode = labelList([cluster, namespace, pod, uid, node]);
   const { amounts, listed, unlessEnded } = heldRequests(scope, scope, 'resource="memory"', ofPods);
-  const pods = groupBy([ofPod, node, 'created_by_kind', 'created_by_name'], listed);
-  const requests = `(${pods} * on (${ofPod}) group_left () ${amounts} or 0 * ${pods}) ${unlessEnded}`;
+  const pods = groupBy([onNode, 'created_by_kind', 'created_by_name'], listed);
+  const requests = `(${pods} * on (${onNode}) group_left () ${amounts} or 0 * ${pods}) ${unlessEnded}`;
   return withWorkloadLabels(narrow(scope, ofPods), `(${requests})`);
 }
 

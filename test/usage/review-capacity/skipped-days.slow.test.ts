@@ -151,6 +151,8 @@ test('the service advises the same, and exports the measured ratio', async () =>
     );
     const { body } = await service.get('/metrics');
     expect(body).toMatch(/^evictrank_workload_memory_peak_bytes\{.*"recent".* 545/m);
+    expect(body).toMatch(/^evictrank_workload_memory_peak_request_ratio\{.*"recent".* 0\.846/m);
+    expect(body).toMatch(/^evictrank_workload_exception_info\{.*"recent".*"skip"/m);
   } finally {
     await service.stop();
   }

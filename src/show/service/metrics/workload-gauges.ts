@@ -6,10 +6,10 @@ import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
 const workload = gaugesOf<WorkloadSummary>('namespace', 'workload_kind', 'workload');
 
-export function peakRequestRatio({ hourly, requestBytes }: WorkloadSummary): number | undefined {
+export function peakRequestRatio({ hourly, requestBytes, peakBytes }: WorkloadSummary): number | undefined {
   if (hourly?.timeOverRequestRatio === undefined || !requestBytes) return undefined;
   const hadOtherRequests = hourly.uncoveredRatio !== undefined;
-  return hadOtherRequests ? hourly.peakRequestRatio : hourly.peakBytes / requestBytes;
+  return hadOtherRequests ? hourly.peakRequestRatio : (peakBytes ?? hourly.peakBytes) / requestBytes;
 }
 
 /** Smaller savings get no series, because nearly every workload could request a little less. */
@@ -67,11 +67,12 @@ export const workloadGauges = {
   workloadException: workload({
     name: 'evictrank_workload_exception_info',
     labels: ['exception'],
-    help: 'Present if the settings have an exception for the workload: ignore, floor or cap.',
+    help: 'Present if the settings have an exception for the workload: ignore, floor, cap or skip.',
     samples: ({ exception }, add) => {
       if (exception?.isIgnored) add(1, 'ignore');
       if (exception?.floorBytes !== undefined) add(1, 'floor');
       if (exception?.capBytes !== undefined) add(1, 'cap');
+      if (exception?.skippedDays !== undefined) add(1, 'skip');
     },
   }),
   workloadWindowCoverage: windowCoverage(7 * 24),

@@ -192,10 +192,13 @@ describe('the committed dashboards', () => {
   const pixelsOf = ({ w }: Panel['gridPos']): number => ((screenPixels - 24) * w) / 24 - 10;
 
   test("have titles that fit their panels next to Grafana's menu", () => {
-    const [letterPixels, iconPixels] = [6.5, 84];
+    const [letterPixels, menuPixels, iconPixels] = [6.5, 56, 32];
     const cut = [...boards.keys()]
       .flatMap(panelsOf)
-      .filter(({ title, gridPos }) => title.length * letterPixels + iconPixels > pixelsOf(gridPos));
+      .filter(
+        ({ title, description, gridPos }) =>
+          title.length * letterPixels + menuPixels + (description ? iconPixels : 0) > pixelsOf(gridPos),
+      );
     expect(cut.map(({ title }) => title)).toEqual([]);
   });
 

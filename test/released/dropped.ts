@@ -24,6 +24,7 @@ export const dropped = {
     'Pods over their request',
     'Peak / request by hour, for the 8 highest, in all classes and groups',
     'Worst rank',
+    'Peaks of all pools',
   ],
   links: [],
   chartValues: [],

@@ -65,7 +65,7 @@ const headline = [
     expr: totalOf(metrics.poolRemovableNodesAfterPlan),
   }),
   statRow({
-    title: 'Peaks of all pools',
+    title: 'Peaks, all pools',
     description:
       "The highest shares of the whole cluster's allocatable memory that pods requested and used in the window. Of several clusters, the highest.",
     noValue: 'Unknown',
@@ -227,7 +227,7 @@ const savings = table({
   descending: true,
   columns: {
     Memory: { expr: sumBy('reason', saving), ...bytes, pixels: 110 },
-    Workloads: { expr: withStep },
+    Workloads: { expr: withStep, pixels: 100 },
     State: { label: 'reason', shown: savingTexts('words'), isFiltered: false },
     Step: { label: 'step', from: withStep, shown: savingTexts('step'), isFiltered: false },
   },

@@ -59,7 +59,7 @@ const now = [
     title: 'History read',
     description:
       'Share of the window that has been read. Recommendations are unknown below 90%, in the minutes after a start.',
-    width: 4,
+    width: 5,
     expr: metrics.windowCoverage.name,
     unit: 'percentunit',
     ...byInstance,
@@ -67,8 +67,8 @@ const now = [
   }),
   nameStat({
     title: 'Version',
-    description: 'Version of evictrank.',
-    width: 4,
+    description: '',
+    width: 3,
     expr: metrics.buildInfo.name,
     label: 'version',
     noValue: 'Not scraped',

@@ -39,8 +39,8 @@ const tiles = [
   podsOverRequest,
   stat({
     title: 'Ratio alerts',
-    description:
-      'Workloads with a pending or firing alert for being over their request, or far below it. Alerts that Grafana evaluates itself are not seen.',
+    // The icon of a description would cut the title on a laptop.
+    description: '',
     noValue: 'None seen',
     width: 4,
     expr: `count(${ofPickedAlerts(alerts)})`,

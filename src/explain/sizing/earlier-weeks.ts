@@ -1,10 +1,11 @@
 /** The peaks that a lower request must cover in addition to those of the window. `counted-hours.ts` says which count. */
 
+import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import type { EarlierPeak, LookBack, Runs } from '../../rank/cluster/workloads/workload-figures.ts';
 import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
-import { limitAtKill, type Past, todaysNeeds } from './counted-hours.ts';
+import { limitAtKill, type Past, type TodaysNeeds, todaysNeeds, withoutHours } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import { countRunDays } from './hourly-peaks.ts';
@@ -31,7 +32,7 @@ interface Peak {
 const peakShare = 0.9;
 
 /** Returns the highest peak of the pod, and of each container. */
-export function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
+function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
   const { covered, period, isInWindow } = search;
   const { ofTemplates, hours, containerHours } = todaysNeeds(covered, period);
   const isEarlier = hours.map((bytes, i) => bytes >= 0 && !isInWindow(period.first + i, bytes));
@@ -67,7 +68,7 @@ export function findEarlierPeaks(search: PeakSearch): Omit<LookBack, 'days'> {
     peakBytes,
     atMs: (hour - 0.5) * hourMs,
     ...(isOfKill && { isOfKill }),
-    ...(isDated && hoursAround(hours, hour, period)),
+    ...(isDated && { peakHours: hoursAround(hours, hour - period.first) }),
     ...(cluster !== search.cluster && { cluster: cluster ?? '' }),
     ...(kills.length > 0 && { killBytes: highestOf(ofKilledPods) }),
     ...(containers.size > 0 && { containers }),
@@ -89,17 +90,48 @@ function killsIn({ covered, period, killsOf }: PeakSearch): (Peak & { readonly n
   );
 }
 
-function hoursAround(
-  hours: readonly number[],
-  hour: number,
-  period: HourRange,
-): Pick<LookBack, 'peakHours' | 'peakStartMs'> {
-  const place = hour - period.first;
+function hoursAround(hours: readonly number[], place: number): number {
   const isHigh = (at: number): boolean => (hours[at] ?? 0) >= peakShare * (hours[place] ?? 0);
   let [first, last] = [place, place];
   while (isHigh(first - 1)) first--;
   while (isHigh(last + 1)) last++;
-  return { peakHours: last - first + 1, peakStartMs: (period.first + first - 1) * hourMs };
+  return last - first + 1;
+}
+
+/** Within this factor of the window's peak, earlier usage takes too little of a cut to be worth more queries, or a question. */
+const closeRatio = 1.25;
+/** A small container may differ by this much more. */
+export const closeBytes = 16 * mebibyte;
+
+const highBytesOver = (hours: readonly number[]): number => closeRatio * highest(hours) + closeBytes;
+
+const dayOf = (hour: number): number => Math.floor((hour - 1) / 24);
+
+/** Also returns the days that stand out from the window, and the peaks of all others, so that an owner can skip them with one answer. */
+export function earlierPeaksOf(
+  search: PeakSearch,
+  window: Omit<TodaysNeeds, 'ofTemplates'>,
+): Omit<LookBack, 'days'> {
+  const { covered, period, hasContainers } = search;
+  const peaks = findEarlierPeaks(search);
+  const limitOf = (name: string): number => highBytesOver(window.containerHours().get(name) ?? []);
+  const hasHighContainer = [...(peaks.containers ?? [])].some(
+    ([name, { peakBytes }]) => peakBytes > limitOf(name),
+  );
+  const podBytes = highBytesOver(window.hours);
+  if ((peaks.peakBytes ?? 0) <= podBytes && !peaks.killBytes && !hasHighContainer) return peaks;
+  const { hours, containerHours } = todaysNeeds(covered, period);
+  const daysAbove = (all: readonly number[], limitBytes: number): number[] =>
+    all.flatMap((bytes, i) => (bytes > limitBytes ? dayOf(period.first + i) : []));
+  const days = new Set([
+    ...daysAbove(hours, podBytes),
+    ...[...(hasContainers ? containerHours() : [])].flatMap(([name, own]) => daysAbove(own, limitOf(name))),
+    ...killsIn(search).map(({ hour }) => dayOf(hour)),
+  ]);
+  const highDays = [...days].sort((a, b) => a - b);
+  const ranges = highDays.map((day) => ({ first: 24 * day + 1, last: 24 * (day + 1) }));
+  const other = findEarlierPeaks({ ...search, covered: withoutHours(covered, ranges) });
+  return { ...peaks, highDays, otherPeakBytes: other.peakBytes, otherContainers: other.containers };
 }
 
 /** The days from the first hour with usage until the end of the period. */

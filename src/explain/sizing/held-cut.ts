@@ -4,24 +4,27 @@
  */
 
 import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
-import { formatDate, hourMs } from '../../base/foundation/time.ts';
-import { capitalized, count, sentences } from '../../base/foundation/words.ts';
+import { dayMs, formatDate } from '../../base/foundation/time.ts';
+import { capitalized, count } from '../../base/foundation/words.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { HeldCut, RarePeak } from '../../rank/cluster/workloads/workload-figures.ts';
+import { rangesOf } from '../../rank/ledger/hour-states.ts';
+import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { earlierPeakText } from './look-back-text.ts';
 
 /** A clause, such as `it used 3400Mi on 2026-12-20 for 2 hours, which counts until 2027-01-24`. */
 function heldPeakText({ lookBack, endsAtMs }: HeldCut): string {
-  const { peakHours: hours } = lookBack;
-  const length = hours && `for ${hours < 48 ? count(hours, 'hour') : count(Math.round(hours / 24), 'day')}`;
-  const peak = sentences(earlierPeakText(lookBack), length || undefined).join(' ');
-  return `it used ${peak}, which counts until ${formatDate(endsAtMs)}`;
+  const { peakHours: hours = Infinity, highDays = [] } = lookBack;
+  const length = hours <= 24 ? ` for ${count(hours, 'hour')}` : '';
+  const others =
+    highDays.length > 1 ? `, and more than now on ${count(highDays.length - 1, 'other day')}` : '';
+  return `it used ${earlierPeakText(lookBack)}${length}${others}, which counts until ${formatDate(endsAtMs)}`;
 }
 
 /** A clause with both amounts. */
 function heldChoiceText({ provenBytes, requestBytes, freedBytes }: HeldCut): string {
-  const saving = `${formatMebibytes(requestBytes)} without earlier peaks, which frees ${readableBytes(freedBytes)}`;
-  return `it needs ${formatMebibytes(provenBytes)} with that peak, and ${saving}`;
+  const saving = `${formatMebibytes(requestBytes)} would do, which frees ${readableBytes(freedBytes)}`;
+  return `that holds its request at ${formatMebibytes(provenBytes)}. Otherwise ${saving}`;
 }
 
 /** A clause for a row that shows today's request. */
@@ -29,29 +32,40 @@ export function briefHeldText(cut: HeldCut): string {
   return `${formatMebibytes(cut.requestBytes)} would do, but ${heldPeakText(cut)}`;
 }
 
-/** A clause with the exception that answers the question. */
-function skipStep({ cluster, namespace, name }: WorkloadKey, days: string): string {
+/**
+ * A clause with the exception that answers the question.
+ * @param skipped the days of the workload's exception, if it has one. A second entry would be refused.
+ */
+function skipStep(
+  { cluster, namespace, name }: WorkloadKey,
+  days: readonly number[],
+  skipped: readonly string[] | undefined,
+): string {
+  const ranges = rangesOf(new Set(days))
+    .toReversed()
+    .map(({ first, last }) => [...new Set([first, last])].map((day) => formatDate(day * dayMs)).join('/'));
+  const skip = `skip: [${[...(skipped ?? []), ...ranges].join(', ')}]`;
+  if (skipped !== undefined) return `if that won't return, give its entry in review.exception ${skip}`;
   const place = cluster ? `, cluster: ${JSON.stringify(cluster)}` : '';
-  return `if it won't return, add to review.exception: {workload: ${namespace}/${name}${place}, skip: [${days}], reason: one-off}`;
+  return `if that won't return, add to review.exception: {workload: ${namespace}/${name}${place}, ${skip}, reason: one-off}`;
 }
 
 /** The same for the days of a rare peak. */
-export function rarePeakSkipStep(workload: WorkloadKey, { peakHours }: RarePeak): string {
-  const days = peakHours.toSorted((a, b) => a - b).map((hour) => formatDate((hour - 1) * hourMs));
-  return skipStep(workload, [...new Set(days)].join(', '));
-}
-
-function heldStepText({
-  workload,
-  lookBack: { atMs = 0, peakStartMs = atMs, peakHours = 0 },
-}: HeldCut): string {
-  const lastMs = Math.max(atMs, peakStartMs + (peakHours - 0.5) * hourMs);
-  return skipStep(workload, [...new Set([peakStartMs, lastMs].map(formatDate))].join('/'));
+export function rarePeakSkipStep(
+  { workload, exception }: Pick<WorkloadSummary, 'workload' | 'exception'>,
+  { peakHours }: RarePeak,
+): string {
+  const days = peakHours.map((hour) => Math.floor((hour - 1) / 24));
+  return skipStep(workload, days, exception && (exception.skippedDays ?? []));
 }
 
 /** The whole question, as clauses. */
 export function heldCutClauses(cut: HeldCut): readonly string[] {
-  return [heldPeakText(cut), heldChoiceText(cut), heldStepText(cut)];
+  return [
+    heldPeakText(cut),
+    heldChoiceText(cut),
+    skipStep(cut.workload, cut.lookBack.highDays ?? [], cut.skippedDays),
+  ];
 }
 
 /** The same as sentences. There are none without a held cut. */

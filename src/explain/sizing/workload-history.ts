@@ -37,7 +37,7 @@ import {
 } from '../../rank/ledger/workloads.ts';
 import { countPast, type Past, type TodaysNeeds, todaysNeeds, withoutHours } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
-import { daysWithData, findEarlierPeaks, judgeRuns } from './earlier-weeks.ts';
+import { daysWithData, earlierPeaksOf, judgeRuns, type PeakSearch } from './earlier-weeks.ts';
 import { ordinaryHours } from './ended-usage.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import { type ExceptionLookup, skippedHours } from './exceptions.ts';
@@ -270,7 +270,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
       const owned = whole === past ? covered : countPast(whole).covered;
       const named = unowned.map((template) => ({ template, changes: compareContainers(template, current) }));
       const period = { first: firstHour, last: window.last };
-      const peaks = findEarlierPeaks({
+      const search: PeakSearch = {
         covered: [...owned, ...withoutHours(named, skipped)],
         period,
         killsOf: whole.killsOf,
@@ -278,10 +278,10 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
         hasContainers: splitInto(counted, current) !== undefined,
         isInWindow: (hour, bytes) =>
           hour > window.first + leavingHours && bytes <= (hours[hour - window.first] ?? 0),
-      });
+      };
       return {
         days: daysWithData([...whole.all, ...unowned], period),
-        ...peaks,
+        ...earlierPeaksOf(search, { hours, containerHours }),
         ...(past.isInRuns && whole !== past && { runs: judgeRuns(owned, whole.current, period) }),
       };
     },

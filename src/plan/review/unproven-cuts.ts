@@ -1,7 +1,9 @@
 /** Sizes a workload as if its earlier peak were gone, or its evidence complete. These amounts are only shown, and never become a patch. */
 
+import { dayMs } from '../../base/foundation/time.ts';
 import { countedPods } from '../../explain/sizing/counted-pods.ts';
 import { lackTexts } from '../../explain/sizing/cut-proof.ts';
+import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { isSmall, planReviewPatch, type ReviewPatch, sizedParts } from './patch-plan.ts';
 import type { WorkloadReview } from './workload-review.ts';
 import { type ReviewFacts, type SizingSettings, sizeWorkload } from './workload-sizing.ts';
@@ -32,9 +34,7 @@ export function unprovenCutsOf(
     return {};
   const assumed = {
     ...review,
-    lookBack:
-      lookBack &&
-      (abstention ? { ...lookBack, runs: undefined } : { days: lookBack.days, runs: lookBack.runs }),
+    lookBack: lookBack && (abstention ? { ...lookBack, runs: undefined } : withoutHighDays(lookBack)),
     missingEvidence: undefined,
     hourly: abstention ? { ...hourly, observedHours: Math.max(24, hourly.observedHours) } : hourly,
   };
@@ -43,18 +43,24 @@ export function unprovenCutsOf(
   const cut = wholeCutOf({ ...review, ...sized });
   if (cut === undefined) return {};
   if (abstention !== undefined || lookBack === undefined) return { unprovenBytes: cut.freedBytes };
-  const isLowered = !isSmall(review, todayBytes, recommendation.requestBytes);
-  const provenBytes = isLowered ? recommendation.requestBytes : todayBytes;
+  const lastDay = lookBack.highDays?.at(-1);
+  if (lastDay === undefined) return {};
+  const provenBytes = wholeCutOf(review)?.requestBytes ?? todayBytes;
   if (cut.requestBytes >= provenBytes || isSmall(review, provenBytes, cut.requestBytes)) return {};
   const heldCut = {
     workload,
     lookBack,
-    endsAtMs: (lookBack.atMs ?? 0) + lookBackMs,
+    skippedDays: review.exception && (review.exception.skippedDays ?? []),
+    endsAtMs: (lastDay + 1) * dayMs - 1 + lookBackMs,
     provenBytes,
     requestBytes: cut.requestBytes,
     freedBytes: countedPods(review) * (provenBytes - cut.requestBytes),
   };
   return { heldCut, unprovenBytes: cut.freedBytes };
+}
+
+function withoutHighDays({ days, runs, otherPeakBytes, otherContainers }: LookBack): LookBack {
+  return { days, runs, peakBytes: otherPeakBytes, containers: otherContainers };
 }
 
 /** The cut to the recommended request, also if a limit is in its way. Undefined if there is none that is worth a restart. */

@@ -44,9 +44,7 @@ function oversizedRemarks(workloads: readonly WorkloadReview[]): readonly string
   const remarks = jobs.flatMap((job) => {
     const reason = missingRunsText(job);
     if (reason === undefined) return [];
-    const [peak, request] = [job.hourly?.peakBytes ?? 0, job.requestBytes ?? 0].map((bytes) =>
-      readableBytes(bytes),
-    );
+    const [peak, request] = [peakOfRuns(job), job.requestBytes ?? 0].map((bytes) => readableBytes(bytes));
     return `${shortNameOf(job)} peaked at ${peak} of its ${request}, but ${reason}.`;
   });
   const rest = remarks.length - maxNamedJobs;
@@ -56,8 +54,13 @@ function oversizedRemarks(workloads: readonly WorkloadReview[]): readonly string
   );
 }
 
-function unusedBytes({ requestBytes = 0, hourly }: WorkloadReview): number {
-  return requestBytes - (hourly?.peakBytes ?? requestBytes);
+/** The last run may have hung, so earlier ones count too. */
+function peakOfRuns({ hourly, lookBack }: WorkloadReview): number {
+  return Math.max(hourly?.peakBytes ?? 0, lookBack?.peakBytes ?? 0);
+}
+
+function unusedBytes(job: WorkloadReview): number {
+  return job.hourly === undefined ? 0 : (job.requestBytes ?? 0) - peakOfRuns(job);
 }
 
 function isFarOversized(review: WorkloadReview): boolean {

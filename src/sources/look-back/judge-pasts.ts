@@ -1,10 +1,10 @@
 /** Hands what was found of each workload to the judge of its history, and says where a bound by name is not enough. */
 
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { groupBy } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourAt } from '../../base/foundation/time.ts';
+import { closeBytes } from '../../explain/sizing/earlier-weeks.ts';
 import type { History, WorkloadHistory } from '../../explain/sizing/history.ts';
 import {
   hoursPerSlot,
@@ -16,7 +16,7 @@ import {
 } from '../../explain/sizing/named-past.ts';
 import { hasFewRuns } from '../../plan/review/earlier-evidence.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
-import type { EarlierPeak, LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
+import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { slotAt } from '../../rank/inputs/queries/slots.ts';
 import { type EarlierTemplate, joinTemplates } from '../../rank/ledger/earlier-templates.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
@@ -130,18 +130,11 @@ function findFormerClusters(past: FoundPast, kept: readonly EarlierTemplate[], t
   );
 }
 
-/** A bound within this factor of the window's peak costs less than reading its hours would. */
-const closeRatio = 1.25;
-/** A small container may differ by this much more. */
-const closeBytes = 16 * mebibyte;
-
 /** If the window leaves usage out, that usage may have begun earlier, so any higher bound matters. */
-function standsOut({ peakBytes = 0, containers }: LookBack, history: WorkloadHistory): boolean {
-  const { hours = [], measuredHours = [], containerHours } = history;
+function standsOut(
+  { peakBytes = 0, highDays }: LookBack,
+  { hours = [], measuredHours = [] }: WorkloadHistory,
+): boolean {
   const leavesOut = highest(measuredHours) > highest(hours);
-  const isAbove = (bytes: number, own: readonly number[]): boolean =>
-    bytes > (leavesOut ? 1 : closeRatio) * highest(own) + closeBytes;
-  const isHigher = ([name, peak]: readonly [string, EarlierPeak]): boolean =>
-    isAbove(peak.peakBytes, containerHours?.().get(name) ?? []);
-  return isAbove(peakBytes, hours) || [...(containers ?? [])].some(isHigher);
+  return highDays !== undefined || (leavesOut && peakBytes > highest(hours) + closeBytes);
 }

@@ -376,6 +376,8 @@ export interface StoredWorkload {
         readonly isOfKill?: true | undefined;
         readonly peakHours?: Amount;
         readonly killBytes?: Amount;
+        readonly highDays?: readonly number[] | undefined;
+        readonly otherPeakBytes?: Amount;
         readonly killedPeakBytes?: Amount;
         readonly runs?: StoredRuns | undefined;
       }

@@ -119,6 +119,7 @@ const fields = [
     'hasAutoMargin',
     'headroom',
     'heldBytes',
+    'highDays',
     'hourly',
     'hourlyBytes',
     'inodes',

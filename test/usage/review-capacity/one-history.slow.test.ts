@@ -63,6 +63,11 @@ const pods = [
   ...releases('shop/lighter', [40, 3000], [23, 3000], [21, 500], [9, 500]),
   ...releases('shop/heap', [40, 500], [18, highHeap], [11, 500]),
   ...releases('shop/ledger', [40, surge(500, 3400, 12)], [5.5, leakFrom(5.5)], [2, 500]),
+  ...releases('shop/twice', [
+    40,
+    (timeMs) =>
+      Math.max(surge(500, 3400, 25)(timeMs), surge(500, 2000, 12)(timeMs), surge(500, 600, 9)(timeMs)),
+  ]),
   ...releases('shop/reports', [40, 500]),
   ...runs('shop/reports', [30, 20, 10, 2], 6144, 5000),
   ...runs('jobs/weekly', [29.5, 22.5, 15.5, 8.5, 1.5], 8192, 2600),
@@ -159,6 +164,30 @@ test.each([
 test('a higher sample after a kill is the peak, and the kill still decides the amount', async () => {
   expect(rowOf('kills/fixed')?.lookBack?.peakBytes).toBeGreaterThanOrEqual(mi(700));
   expect(await run('kills/fixed')).toContain('(and up to 512Mi in an OOM kill)');
+});
+
+test('one answer skips all days that stand out, and gives the amount that the question names', async () => {
+  const screen = await run('shop/twice');
+  const lastDay = formatDate(ago(12 - 35) + 3 * hourMs);
+  expect(screen).toMatch(new RegExp(`more than now on \\d other days?, which counts until ${lastDay}`));
+  expect(screen).toContain('That holds its request at 4096Mi. Otherwise 688Mi would do');
+  const reviewWith = (entry: string) =>
+    commandOutput(nowMs, [
+      'review',
+      '-n',
+      'shop',
+      'twice',
+      '--verbose',
+      '--prometheus.selector=store="one"',
+      `--prometheus.url=${prometheus.url}`,
+      `--review.exception=${entry}`,
+    ]);
+  expect(await reviewWith(/\{workload: .*?\}/.exec(screen)?.[0] ?? '')).toMatch(/4096Mi +→ 688Mi/);
+  const first = `${formatDate(ago(26))}/${formatDate(ago(24))}`;
+  const again = await reviewWith(`{workload: shop/twice, skip: [${first}], reason: test}`);
+  expect(again.replace(/\s+/g, ' ')).toContain(
+    `give its entry in review.exception skip: [${first}, ${formatDate(ago(12))}`,
+  );
 });
 
 test('five weekly runs prove a lower request', () => {

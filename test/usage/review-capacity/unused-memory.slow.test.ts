@@ -106,7 +106,7 @@ test.each([
 ])('%s asks about a cut that an earlier peak holds back', async (line) => {
   const text = await words(...line.split(' '));
   expect(text).toMatch(peak);
-  expect(text).toContain('It needs 4096Mi with that peak, and 1696Mi without earlier peaks');
+  expect(text).toContain('That holds its request at 4096Mi. Otherwise 1696Mi would do');
   expect(text).toContain(`{workload: shop/orders, skip: [${day}], reason: one-off}`);
   expect(text).not.toMatch(/too small|not worth/);
 });
@@ -126,7 +126,7 @@ test('the report begins with a page for a manager, and the pull request has each
     '## Open decisions',
   ]);
   const request = await run(['review', '--keep-limits', '--write', repositoryWith(manifests)]);
-  expect(request).toMatch(/\| an earlier peak \(4\.3 GiB ready\) \| their owners decide \|/);
+  expect(request).toMatch(/\| an earlier peak \(4\.3 GiB ready\) \| review --verbose asks their owners \|/);
   expect(request).toMatch(peak);
   expect(report.split(/\s+/).length).toBeLessThan(1400);
   expect(request.split(/\s+/).length).toBeLessThan(650);

@@ -141,8 +141,11 @@ export interface LookBack extends Pick<EarlierPeak, 'killBytes'> {
   readonly isOfKill?: true | undefined;
   /** The hours in a row that came near the peak. Undefined if only the names of pods were read. */
   readonly peakHours?: number | undefined;
-  /** When those hours began. */
-  readonly peakStartMs?: number | undefined;
+  /** The days in UTC, counted from 1970, on which the usage stood out from that of the window. */
+  readonly highDays?: readonly number[] | undefined;
+  /** The peaks of the other days. Both are set only with `highDays`. */
+  readonly otherPeakBytes?: number | undefined;
+  readonly otherContainers?: ReadonlyMap<string, EarlierPeak> | undefined;
   /** Set if that was under another name of a cluster; '' = without a name. */
   readonly cluster?: string | undefined;
   /** The names of ended clusters whose usage counts, because the workload may have moved from there. */
@@ -292,9 +295,11 @@ export interface Namesake {
 export interface HeldCut {
   readonly workload: WorkloadKey;
   readonly lookBack: LookBack;
-  /** When that peak stops counting. */
+  /** The days that its exception skips already. Undefined if it has no exception. */
+  readonly skippedDays: readonly string[] | undefined;
+  /** When the last of its high days stops counting. */
   readonly endsAtMs: number;
-  /** The request of one pod with that peak, and without earlier peaks. */
+  /** The request of one pod with those days, and without them. */
   readonly provenBytes: number;
   readonly requestBytes: number;
   /** The difference, for all its pods. */

@@ -102,7 +102,7 @@ export function ownerQuestionOf(
   const safeguard = isUnlimited && (largeRaise ? onlyLimitHelps : limitWouldHelp);
   const placeNote = snapshot.plan?.get(workloadKeyText(summary.workload))?.placeNote;
   const place = placeNote && noteSentence(placeNote);
-  const skip = summary.rarePeak && !largeRaise && rarePeakSkipStep(summary.workload, summary.rarePeak);
+  const skip = summary.rarePeak && !largeRaise && rarePeakSkipStep(summary, summary.rarePeak);
   const note = sentences(stepText(question), place, safeguard, skip && noteSentence(skip)).join(' ');
   return {
     step: `Decide how much ${name} should request`,

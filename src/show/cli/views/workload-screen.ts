@@ -161,8 +161,10 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
     failedRuns !== undefined && failedRunsText(failedRuns),
   ).join(', ');
   const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
-  const { peakBytes, atMs = 0 } =
-    snapshot.plan?.get(workloadKeyText(summary.workload))?.heldCut?.lookBack ?? {};
+  const { lookBack } = summary;
+  const hasHigherRun = summary.hourly && lookBack?.runs && lookBack.highDays;
+  const isNamed = hasHigherRun || snapshot.plan?.get(workloadKeyText(summary.workload))?.heldCut;
+  const { peakBytes, atMs = 0 } = (isNamed && lookBack) || {};
   const earlier =
     peakBytes &&
     `${sparkline([peakBytes], { leastTop: requestBytes ?? 0 })}  ${formatAmount(peakBytes)} on ${formatDate(atMs)}`;

@@ -20,7 +20,8 @@ export function hasFewRuns(summary: WorkloadSummary): boolean {
   const { hourly, requestBytes = 0, missingEvidence, oomKills, abstention } = summary;
   if (!comesInRuns(summary) || isRunOfFamily(summary) || oomKills || abstention === 'history_unread')
     return false;
-  if (hourly === undefined) return true;
+  // A job that runs now has no usage only if the question is about other workloads.
+  if (hourly === undefined) return summary.lastHour !== undefined;
   return (
     (hourly.runDays ?? 0) < minRunDays &&
     hourly.peakBytes < requestBytes &&

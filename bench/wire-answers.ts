@@ -1,4 +1,3 @@
-import { groupBy } from '../src/base/foundation/maps.ts';
 import { factCatalogue } from '../src/rank/inputs/facts/catalogue.ts';
 import { mayNameReturn } from '../src/rank/inputs/queries/lifetimes.ts';
 import { type BenchCluster, type BenchPod, usageBytesAt } from './cluster.ts';
@@ -42,7 +41,7 @@ function limits(labels: (pod: BenchPod) => Labels): WireRule['rows'] {
 
 function* podsByPriority({ pods }: BenchCluster): Generator<Row> {
   const requesting = pods.filter(({ requestBytes }) => requestBytes > 0);
-  for (const [priority, group] of groupBy(requesting, (pod) => `${pod.priority}`)) {
+  for (const [priority, group] of Map.groupBy(requesting, (pod) => `${pod.priority}`)) {
     yield [{ priority }, group.length];
   }
 }

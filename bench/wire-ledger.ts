@@ -1,5 +1,4 @@
 /** The stand-in's answers to the queries of the ledger, which ask about hours and about parts of the pods. */
-import { groupBy, valueAt } from '../src/base/foundation/maps.ts';
 import { parseDurationMs } from '../src/base/foundation/time.ts';
 import {
   type BenchCluster,
@@ -213,12 +212,12 @@ interface PodIndex {
 const indexes = new WeakMap<BenchCluster['pods'], PodIndex>();
 
 function indexOf(cluster: BenchCluster): PodIndex {
-  return valueAt(indexes, cluster.pods, () => {
+  return indexes.getOrInsertComputed(cluster.pods, () => {
     const all = pastPods(cluster);
     return {
-      byName: groupBy(all, ({ pod }) => pod.name),
-      byNamespace: groupBy(all, ({ pod }) => pod.namespace),
-      byCreator: groupBy(all, ({ pod }) => pod.createdBy.name),
+      byName: Map.groupBy(all, ({ pod }) => pod.name),
+      byNamespace: Map.groupBy(all, ({ pod }) => pod.namespace),
+      byCreator: Map.groupBy(all, ({ pod }) => pod.createdBy.name),
       parts: new Map([['', all]]),
     };
   });
@@ -234,7 +233,7 @@ function podsIn(query: string, cluster: BenchCluster): readonly PastPod[] {
   for (const [matcher, operator, text = ''] of selector.matchAll(/\bpod(=~|!~)("[^"]+")/g)) {
     const pattern = new RegExp(`^(${JSON.parse(text)})$`);
     key += matcher;
-    pods = valueAt(parts, key, () =>
+    pods = parts.getOrInsertComputed(key, () =>
       pods.filter(({ pod }) => pattern.test(pod.name) === (operator === '=~')),
     );
   }

@@ -3,7 +3,6 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
-import { groupBy } from '../src/base/foundation/maps.ts';
 import { type BenchPod, briefPods, lastingPods, makeCluster } from './cluster.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail, wireRules } from './wire-answers.ts';
 import { serveKubernetes } from './wire-kubernetes.ts';
@@ -53,7 +52,7 @@ export async function run(args: string[]): Promise<void> {
   const head = await packed([vectorHead]);
   const nothing = Buffer.alloc(0);
   const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
-  const byNode = groupBy(lasting.pods, ({ node }) => node);
+  const byNode = Map.groupBy(lasting.pods, ({ node }) => node);
 
   function advanceTo(timeMs: number): void {
     if (timeMs > latestMs) [latestMs, refreshes] = [timeMs, refreshes + 1];

@@ -51,7 +51,7 @@ try {
       outDir: next,
       copyPublicDir: false,
       // The single executable contains this version: see release.mjs.
-      target: 'node24',
+      target: 'node26',
       minify: false,
       rolldownOptions: {
         input: entries,

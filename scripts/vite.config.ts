@@ -12,16 +12,24 @@ const fleetPage: Plugin = {
   load: (id) => (id === fleet ? readFileSync(index, 'utf8').replace('./app.tsx', './fleet.tsx') : null),
 };
 
+/** The targets below change only syntax, so this method would fail in their oldest browsers. */
+const olderBrowsers: Plugin = {
+  name: 'older-browsers',
+  renderChunk(code, { fileName }): void {
+    if (code.includes('getOrInsert')) this.error(`${fileName} calls getOrInsertComputed: use get and set`);
+  },
+};
+
 /** Builds the page into the folder given by build.mjs. Relative addresses also work behind a proxy with a path prefix. */
 export default defineConfig({
   root,
-  plugins: [fleetPage],
+  plugins: [fleetPage, olderBrowsers],
   base: './',
   logLevel: 'warn',
   build: {
     emptyOutDir: true,
     rolldownOptions: { input: [index, fleet] },
-    target: ['chrome111', 'firefox115', 'safari16.4'],
+    target: ['chrome117', 'firefox119', 'safari17.4'],
     // Nothing inline: the Content-Security-Policy allows only files.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },

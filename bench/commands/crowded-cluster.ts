@@ -1,6 +1,5 @@
 /** The cluster of the benchmark, with what makes commands work hard. All shares are the same at every size. */
 import { mebibyte } from '../../src/base/foundation/byte-units.ts';
-import { groupBy } from '../../src/base/foundation/maps.ts';
 import { type BenchCluster, type BenchNode, type BenchPod, makeCluster } from '../cluster.ts';
 
 export interface CrowdedNode extends BenchNode {
@@ -30,7 +29,7 @@ export function makeCrowdedCluster(podCount: number): CrowdedCluster {
     const daemonSet = daemonSets[Math.floor(i / plain.nodes.length)];
     return daemonSet === undefined ? withWaste(pod) : asDaemon(pod, daemonSet, i);
   });
-  const byNode = groupBy(pods, ({ node }) => node);
+  const byNode = Map.groupBy(pods, ({ node }) => node);
   const nodes = plain.nodes.map((node, i): CrowdedNode => {
     const own = byNode.get(node.name) ?? [];
     const podsBytes = own.reduce((sum, { levelBytes }) => sum + levelBytes, 0);

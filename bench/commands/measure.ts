@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { groupBy } from '../../src/base/foundation/maps.ts';
 import type { Comparison } from '../service/turns.ts';
 import { type CommandCase, commandCases, sourceFlags } from './cases.ts';
 import { writeClusterFiles } from './cluster-files.ts';
@@ -97,7 +96,7 @@ async function measureAtSize(
       }
     };
     // Two at a time, which halves the wait. CPU time and memory are those of each process.
-    const lanes = groupBy(commandCases, ({ source }) => String(source === 'Prometheus'));
+    const lanes = Map.groupBy(commandCases, ({ source }) => String(source === 'Prometheus'));
     await Promise.all([...lanes.values()].map(runInTurn));
     return usages;
   } finally {

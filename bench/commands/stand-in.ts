@@ -5,7 +5,6 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { groupBy } from '../../src/base/foundation/maps.ts';
 import { podUsageSources } from '../../src/rank/inputs/queries/usage-sources.ts';
 import { plainScope } from '../../test/support/plain-scope.ts';
 import type { BenchPod } from '../cluster.ts';
@@ -21,7 +20,7 @@ export interface StandIn {
 
 export async function startStandIn(cluster: CrowdedCluster): Promise<StandIn> {
   const byName = new Map(cluster.pods.map((pod) => [pod.name, pod]));
-  const byCreator = groupBy(cluster.pods, ({ createdBy }) => createdBy.name);
+  const byCreator = Map.groupBy(cluster.pods, ({ createdBy }) => createdBy.name);
   const nodesByName = new Map(cluster.nodes.map((node) => [node.name, node]));
   const server = createServer(async (request, response) => {
     const form = new URLSearchParams(await text(request));

@@ -3,7 +3,6 @@
  * which helped for a few minutes. The node still reports DiskPressure.
  */
 
-import { groupBy } from '../../src/base/foundation/maps.ts';
 import type { DemoCluster, DemoNode, DemoPod } from './description.ts';
 import { always, type ExposedSeries } from './exposed-series.ts';
 import { buildPod, runsAt } from './pod.ts';
@@ -93,7 +92,7 @@ export function* diskSeries(
     };
   }
   // Generations of a StatefulSet's pod share one series.
-  for (const generations of groupBy(pods, ({ namespace, name }) => `${namespace}/${name}`).values()) {
+  for (const generations of Map.groupBy(pods, ({ namespace, name }) => `${namespace}/${name}`).values()) {
     const [pod] = generations;
     if (pod === undefined) continue;
     yield {

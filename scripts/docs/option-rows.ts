@@ -1,13 +1,12 @@
 import type { Option } from '../../src/base/config/load.ts';
 import { options } from '../../src/base/config/options.ts';
-import { groupBy } from '../../src/base/foundation/maps.ts';
 
 /** `--labels.EXPORTER.LABEL` differ only in the label, so those of one exporter share a row. */
 const rowOf = ({ flag }: Option): string => /^labels\.\w+\./.exec(flag)?.[0] ?? flag;
 
 /** Every setting: option, default, meaning. */
 export function optionRows(): string[][] {
-  return [...groupBy(Object.values<Option>(options), rowOf).values()].map((same) => {
+  return [...Map.groupBy(Object.values<Option>(options), rowOf).values()].map((same) => {
     const help = same[0]?.help ?? '';
     return [
       same.map(({ flag }) => `\`--${flag}\``).join(', '),

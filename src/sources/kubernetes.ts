@@ -1,5 +1,4 @@
 import { workloadLabelsOf } from '../base/config/workload-labels.ts';
-import { groupBy } from '../base/foundation/maps.ts';
 import { count, enumerate, sentences } from '../base/foundation/words.ts';
 import { memoryLimit } from '../base/kubelet/request.ts';
 import { isForKubelet, type KubernetesApi } from '../base/kubernetes/api.ts';
@@ -70,7 +69,7 @@ export function areKubeletsDenied({ summaries, unusable }: ClusterObjects): bool
 
 /** Documents with the same failure share a line. */
 export function describeFailures(unusable: readonly DocumentProblem[]): string[] {
-  return [...groupBy(unusable, ({ message }) => message)].map(
+  return [...Map.groupBy(unusable, ({ message }) => message)].map(
     ([message, documents]) =>
       `${enumerate([...new Set(documents.map(({ file }) => subjectOf(file)))])}: ${message}`,
   );

@@ -1,7 +1,6 @@
 /** Gives a command's queries the objects of the Kubernetes API, provided that the series are of that cluster alone. */
 
 import { EvictrankError } from '../base/foundation/errors.ts';
-import { valueAt } from '../base/foundation/maps.ts';
 import { isDenied, type KubernetesApi } from '../base/kubernetes/api.ts';
 import {
   type Listing,
@@ -26,7 +25,7 @@ export function createObjectLister(question: Question, { open, isOwn }: ApiAcces
   const keys = scope.labels.ksm;
   const lists = new Map<Resource, Promise<unknown>>();
   const read = <Name extends Resource>(resource: Name) =>
-    valueAt(lists, resource, () => open().then<unknown>(objectReaders[resource])) as Promise<
+    lists.getOrInsertComputed(resource, () => open().then<unknown>(objectReaders[resource])) as Promise<
       NonNullable<Listing<Name>['objects']>
     >;
   let place: Promise<Pick<Listing<Resource>, 'cluster' | 'failure' | 'isOtherCluster'>> | undefined;

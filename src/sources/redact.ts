@@ -2,7 +2,6 @@
  * `snapshot --redact` has two steps. Names become pseudonyms, and the file then gets only the texts that are listed as harmless.
  * So a field that is forgotten here loses its text instead of revealing it.
  */
-import { valueAt } from '../base/foundation/maps.ts';
 import { minorVersion } from '../base/kubelet/kubelet-version.ts';
 import { statePrefix, type Taint } from '../base/kubernetes/scheduling-rules.ts';
 import type { ShortageCause } from '../rank/cluster/nodes/cluster.ts';
@@ -23,8 +22,8 @@ export function serializeRedacted(snapshot: Snapshot, writtenBy: string): string
 function withPseudonyms(snapshot: Snapshot): Snapshot {
   const pseudonyms = new Map<NameKind, Map<string, string>>();
   const replaced = replaceNames(snapshot, (kind, name) => {
-    const known = valueAt(pseudonyms, kind, () => new Map<string, string>());
-    return valueAt(known, name, () => `${kind}_${known.size + 1}`);
+    const known = pseudonyms.getOrInsertComputed(kind, () => new Map<string, string>());
+    return known.getOrInsertComputed(name, () => `${kind}_${known.size + 1}`);
   });
   return {
     ...replaced,

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { groupBy } from '../../src/base/foundation/maps.ts';
 import type { RankedPod } from '../../src/rank/ranking/ranked-node.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { scrapedSeries } from './exported-history.ts';
@@ -44,7 +43,7 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
     'the share of each namespace',
     (pods) =>
       byGroup(
-        groupBy(
+        Map.groupBy(
           pods.filter(({ now }) => now.group !== undefined),
           ({ pod }) => pod.namespace,
         ),
@@ -74,7 +73,7 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
     'workloads below half of their request',
     (pods) =>
       byGroup(
-        groupBy(
+        Map.groupBy(
           pods.filter((one) => ratioOf(one) >= 0),
           ({ pod }) => `${pod.namespace}/${pod.workload.name}`,
         ),

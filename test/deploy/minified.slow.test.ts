@@ -18,7 +18,7 @@ test('in the minified program, a slow extra does not keep the snapshot that it b
       outDir,
       emptyOutDir: false,
       copyPublicDir: false,
-      target: 'node24',
+      target: 'node26',
       minify: false,
       rolldownOptions: { output: { entryFileNames: 'main.mjs', minify } },
     },

@@ -1,5 +1,4 @@
 /** Keeps resources open that exist only during a callback, so that several readers can share them. */
-import { valueAt } from './maps.ts';
 
 type WithResource<Resource> = (use: (resource: Resource) => Promise<void>) => Promise<void>;
 
@@ -36,7 +35,7 @@ export function keptOpen<Resource>(): KeptOpen<Resource> {
     open: (key, withResource) =>
       isClosed
         ? Promise.reject(new Error('already closed'))
-        : valueAt(opened, key, () => start(withResource)),
+        : opened.getOrInsertComputed(key, () => start(withResource)),
     reset,
     close() {
       isClosed = true;

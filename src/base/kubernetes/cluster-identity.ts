@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { groupBy } from '../foundation/maps.ts';
 import { sortBy } from '../foundation/sort.ts';
 import { type KubernetesApi, KubernetesApiError } from './api.ts';
 import type { ClusterObjects } from './cluster-objects.ts';
@@ -65,7 +64,7 @@ export function identityOfObjects({ nodes, pods }: ClusterObjects): ClusterIdent
 /** Namespaces take turns, so that a store with only one of them lacks much of the sample. Old pods have surely been scraped. */
 function sampleOf(pods: readonly KnownPod[]): KnownPod[] {
   const oldestFirst = sortBy(pods, ({ startedAtMs }) => startedAtMs);
-  const turns = [...groupBy(oldestFirst, ({ namespace }) => namespace).values()].flatMap((ofNamespace) =>
+  const turns = [...Map.groupBy(oldestFirst, ({ namespace }) => namespace).values()].flatMap((ofNamespace) =>
     ofNamespace.slice(0, maxPods).map((pod, turn) => ({ pod, turn })),
   );
   return sortBy(turns, ({ turn }) => turn)

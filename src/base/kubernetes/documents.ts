@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { EvictrankError } from '../foundation/errors.ts';
-import { groupBy } from '../foundation/maps.ts';
 import type { ObjectKind } from './objects.ts';
 
 export class DocumentError extends EvictrankError {
@@ -30,7 +29,7 @@ export class FilePart {
   readonly #byKind: ReadonlyMap<string, readonly FileObject[]>;
 
   constructor(objects: readonly FileObject[]) {
-    this.#byKind = groupBy(objects, ({ kind }) => (typeof kind === 'string' ? kind : ''));
+    this.#byKind = Map.groupBy(objects, ({ kind }) => (typeof kind === 'string' ? kind : ''));
   }
 
   ofKind(kind: string): readonly FileObject[] {

@@ -1,4 +1,3 @@
-import { groupBy } from '../foundation/maps.ts';
 import type { KubernetesApi } from './api.ts';
 import { readFromApi } from './live-cluster.ts';
 import { kinds } from './objects.ts';
@@ -37,7 +36,7 @@ export function createPriorityClassReader(
 export async function readClassesOfPods(api: KubernetesApi): Promise<ClassValues> {
   const { pods } = await readFromApi(api, { pods: [kinds.pods.path] });
   const values = new Map<string, number>();
-  for (const [name, members] of groupBy(pods, ({ priorityClass = '' }) => priorityClass)) {
+  for (const [name, members] of Map.groupBy(pods, ({ priorityClass = '' }) => priorityClass)) {
     const [value, ...others] = new Set(members.map(({ priority }) => priority));
     if (name !== '' && value !== undefined && others.length === 0) values.set(name, value);
   }

@@ -1,5 +1,4 @@
 /** Sends queries with the same id and times as one. Each request has a cost of its own, and some backends bill for it. */
-import { valueAt } from '../foundation/maps.ts';
 import type { Answer, InstantQuery, Labels, PrometheusClient, RangeQuery } from './client.ts';
 import { isTooLarge } from './failures.ts';
 import { withLabel } from './promql.ts';
@@ -69,7 +68,10 @@ function joining<Query extends InstantQuery | RangeQuery, Row extends { readonly
       // Joining a joined query again would overwrite the label of its parts.
       if (original.query.includes(partLabel)) return resolve(send(original));
       if (batches.size === 0) setImmediate(sendAll);
-      const sameTimeBatches = valueAt(batches, JSON.stringify({ ...original, query: '' }), () => []);
+      const sameTimeBatches = batches.getOrInsertComputed(
+        JSON.stringify({ ...original, query: '' }),
+        () => [],
+      );
       const last = sameTimeBatches.at(-1);
       const length =
         last?.reduce((sum, one) => sum + one.original.query.length, original.query.length) ?? Infinity;

@@ -2,7 +2,6 @@
  * The alert state, kept between snapshots: how long dangers have lasted, and which evictions and kills are still to be reported.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
@@ -159,12 +158,12 @@ export function evictionsSince(
   { evictions = [], unattributed = [] }: RecentEnds,
 ): NodeEvictions[] {
   const keyOf = ({ cluster, node }: Pick<PodEnd, 'cluster' | 'node'>): string => joinKey(cluster, node);
-  const named = groupBy(
+  const named = Map.groupBy(
     evictions.filter((end) => isAfter(end, sinceMsOf(end.cluster))).sort(newestFirst),
     keyOf,
   );
   // The first sample of a counter may have old evictions, so it raises no alert alone.
-  const counted = groupBy(
+  const counted = Map.groupBy(
     unattributed.filter(
       (one) => one.beforeMs > sinceMsOf(one.cluster) && (one.afterMs !== undefined || named.has(keyOf(one))),
     ),

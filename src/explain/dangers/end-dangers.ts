@@ -1,6 +1,5 @@
 /** Evictions and OOM kills that have just happened. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { count, enumerate } from '../../base/foundation/words.ts';
 import { killCause } from '../../base/kubelet/kill-cause.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -16,8 +15,8 @@ import { being, doing } from './problem.ts';
 /** Returns one danger for each node that evicted pods, and one for each workload that was OOM-killed. */
 export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot): readonly Danger[] {
   const recent = recentEnds.filter((end) => isRecent(end, evaluatedAtMs)).sort(newestFirst);
-  const evictions = groupBy(recent.filter(isEviction), ({ cluster, node }) => joinKey(cluster, node));
-  const kills = groupBy(
+  const evictions = Map.groupBy(recent.filter(isEviction), ({ cluster, node }) => joinKey(cluster, node));
+  const kills = Map.groupBy(
     recent.filter(({ cause }) => cause === 'oom_killed'),
     (end) => workloadKeyText(workloadOf(end)),
   );
@@ -30,7 +29,7 @@ export function endDangers({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot):
 /** Returns one danger for each workload and node, with the kills on that node. The list has one for all nodes of a workload. */
 export function killsOnNodes({ recentEnds = [], evaluatedAtMs }: WatchedSnapshot): readonly Danger[] {
   const kills = recentEnds.filter((end) => end.cause === 'oom_killed' && isRecent(end, evaluatedAtMs));
-  const groups = groupBy(kills.sort(newestFirst), (end) =>
+  const groups = Map.groupBy(kills.sort(newestFirst), (end) =>
     joinKey(end.node, workloadKeyText(workloadOf(end))),
   );
   return [...groups.values()].map(killedDanger).map(withShortage);
@@ -49,7 +48,7 @@ export function outOfMemoryDangers({ recentEnds = [], evaluatedAtMs }: WatchedSn
   const kills = recentEnds
     .filter((end) => isDueToNode(end) && isRecent(end, evaluatedAtMs))
     .sort(newestFirst);
-  return [...groupBy(kills, ({ cluster, node }) => joinKey(cluster, node)).values()].map((ends) => {
+  return [...Map.groupBy(kills, ({ cluster, node }) => joinKey(cluster, node)).values()].map((ends) => {
     const { pod, sentence } = ends[0]?.shortage ?? {};
     return {
       kind: 'oom_killed',

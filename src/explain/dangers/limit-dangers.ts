@@ -1,7 +1,6 @@
 /** A workload whose pods are near a memory or storage limit of their own. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { heldOf } from '../../rank/cluster/pods/memory-limits.ts';
 import { ownerKeyText } from '../../rank/cluster/workloads/workload.ts';
@@ -31,7 +30,7 @@ export function limitDangers(nodes: readonly RankedNode[]): readonly Danger[] {
       for (const threat of threats) if (isLimit(threat.cause)) pods.push({ found: { node, ranked }, threat });
   }
   pods.sort((a, b) => nearestFirst(a.threat, b.threat));
-  const replicas = groupBy(pods, ({ found, threat }) =>
+  const replicas = Map.groupBy(pods, ({ found, threat }) =>
     joinKey(threat.cause, ownerKeyText(found.ranked.pod)),
   );
   return [...replicas.values()].map((same) => {

@@ -2,7 +2,6 @@
  * The one list of dangers: the threats of all nodes and pods, grouped by subject, plus the evictions and kills of the last hour.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { compareValues } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -51,7 +50,7 @@ export function dangersByNode(snapshot: WatchedSnapshot): ReadonlyMap<string, re
     ...listed,
     ...killsOnNodes(snapshot).filter(({ ends }) => !ends.every((end) => shown.has(end))),
   ];
-  return groupBy([...others, ...outOfMemory].sort(soonestFirst), ({ cluster, node: name = '' }) =>
+  return Map.groupBy([...others, ...outOfMemory].sort(soonestFirst), ({ cluster, node: name = '' }) =>
     fullName({ cluster, name }),
   );
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { subtract } from '../../base/kubelet/headroom.ts';
 import type { Sample, Series } from '../../base/prometheus/client.ts';
@@ -56,13 +55,13 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
   const facts = new Map(
     (Object.keys(period.pods) as (keyof PodTimes)[]).map((fact) => [
       fact,
-      groupBy(period.pods[fact], (pod) => idOf(pod, keys)),
+      Map.groupBy(period.pods[fact], (pod) => idOf(pod, keys)),
     ]),
   );
   const states = new Map(
     [period.cordoned, period.notReady, period.underPressure].map((state) => [
       state,
-      groupBy(state, (one) => nodeKeyOf(one, keys)),
+      Map.groupBy(state, (one) => nodeKeyOf(one, keys)),
     ]),
   );
   const timesOf =
@@ -77,12 +76,12 @@ function suspectsIn(period: PeriodInputs, keys: LabelKeys): readonly SuspectPod[
     firstSeenMs: timesOf(pod)('firstSeen') ?? 0,
   });
   const families = new Map(
-    [...groupBy(period.pods.firstSeen, (pod) => familyOf(pod, keys))].map(([family, pods]) => [
+    [...Map.groupBy(period.pods.firstSeen, (pod) => familyOf(pod, keys))].map(([family, pods]) => [
       family,
       pods.map(arrivalOf).sort((a, b) => compareArrivals(a, b) || compareText(a.name, b.name)),
     ]),
   );
-  const neighbors = groupBy(period.pods.alive, (pod) => nodeKeyOf(pod, keys));
+  const neighbors = Map.groupBy(period.pods.alive, (pod) => nodeKeyOf(pod, keys));
   return period.pods.lastSeen.flatMap((pod): SuspectPod[] => {
     const timeOf = timesOf(pod);
     const hasCondition = timeOf('terminated') !== undefined;

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type EvictionEvidence, isMemorySignal } from '../../base/kubelet/eviction-evidence.ts';
 import { clusterOf } from '../../rank/cluster/names/keys.ts';
 import { workloadLookup } from '../../rank/cluster/workloads/workload.ts';
@@ -54,8 +53,8 @@ export function isForMemory({
 export function joinEvictions(inputs: EvictionInputs): EvictionHistory {
   const { keys, sinceMs } = inputs;
   const workloadOf = workloadLookup(inputs.owners);
-  const suspects = groupBy(findSuspects(inputs), ({ pod }) => nodeKeyOf(pod, keys));
-  const counters = groupBy(inputs.counters, (counter) => nodeKeyOf(counter, keys));
+  const suspects = Map.groupBy(findSuspects(inputs), ({ pod }) => nodeKeyOf(pod, keys));
+  const counters = Map.groupBy(inputs.counters, (counter) => nodeKeyOf(counter, keys));
   const evictions: ScrapedEviction[] = [];
   const unattributed: UnattributedEvictions[] = [];
   for (const node of new Set([...suspects.keys(), ...counters.keys()])) {

@@ -1,6 +1,5 @@
 /** OOM kills as ends of containers, from series and from objects. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { oomKilledReason } from '../../base/kubelet/ending-cause.ts';
 import type { KillEvidence } from '../../base/kubelet/kill-cause.ts';
 import { listContainers } from '../../base/kubelet/pod-spec.ts';
@@ -104,7 +103,7 @@ export function killsOfPod(object: KubernetesPod, systemOomEvents: readonly Kube
  * limit at the time of the kill.
  */
 export function mergeKills(scraped: readonly ScrapedKill[], reported: readonly Kill[]): Kill[] {
-  const byContainer = groupBy(scraped, containerOf);
+  const byContainer = Map.groupBy(scraped, containerOf);
   const merged = new Map<Kill, Kill>();
   for (const one of reported) {
     const atMs = one.report?.atMs;

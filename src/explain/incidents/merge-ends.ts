@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { EvictionHistory, UnattributedEvictions } from './evictions.ts';
 import {
@@ -47,7 +46,7 @@ function pairUp(
   others: readonly PodEnd[],
 ): ReadonlyMap<ScrapedEviction, PodEnd> {
   const nameOf = ({ namespace, name }: PodEnd): string => joinKey(namespace, name);
-  const byName = groupBy(others, nameOf);
+  const byName = Map.groupBy(others, nameOf);
   const candidates = evictions.flatMap((eviction) =>
     (byName.get(nameOf(eviction)) ?? [])
       // An evicted pod can also have an OOM-killed container.

@@ -1,6 +1,5 @@
 /** How pods ended, from their status and from events. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type EndingCause, endingCause } from '../../base/kubelet/ending-cause.ts';
 import { evictedReason, evictionEvidence } from '../../base/kubelet/eviction-evidence.ts';
 import { systemOomReason } from '../../base/kubelet/kill-cause.ts';
@@ -166,7 +165,7 @@ function cordonLookup(events: readonly KubernetesEvent[]): (event: KubernetesEve
   const changes = events.filter(
     ({ reason }) => reason === 'NodeNotSchedulable' || reason === 'NodeSchedulable',
   );
-  const byNode = groupBy(changes.sort(latestFirst), ({ subject }) => subject.name ?? '');
+  const byNode = Map.groupBy(changes.sort(latestFirst), ({ subject }) => subject.name ?? '');
   return ({ host = '', atMs = 0 }) =>
     byNode.get(host)?.find((one) => one.atMs !== undefined && one.atMs <= atMs + cordonDelayMs)?.reason ===
     'NodeNotSchedulable';

@@ -1,6 +1,5 @@
 /** Counts the OOM kills of a period by owner, including the owners that have no pod now. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
@@ -26,7 +25,7 @@ export function killsByOwner(
     const key = { cluster, namespace, ...workload };
     return countedOwnerOf(key, familyOf?.(key));
   });
-  return [...groupBy(owners, workloadKeyText).values()].flatMap((same) =>
+  return [...Map.groupBy(owners, workloadKeyText).values()].flatMap((same) =>
     same.slice(0, 1).map((owner) => ({ owner, count: same.length })),
   );
 }

@@ -1,5 +1,4 @@
 /** Reports quote a message several times: whole, as a headline, or cut off at either end. */
-import { valueAt } from '../../base/foundation/maps.ts';
 
 /**
  * The most comparisons per finding, which keeps the time linear. A fact shared by more findings is too common to identify one.
@@ -30,7 +29,7 @@ export function withoutRepetitions<Finding>(
   const kept = new Set<Finding>();
   for (const { finding, facts } of fullestFirst) {
     const factsOfFinding = [...facts];
-    const sharing = factsOfFinding.map((fact) => valueAt(keptWith, fact, () => []));
+    const sharing = factsOfFinding.map((fact) => keptWith.getOrInsertComputed(fact, () => []));
     const [fewest = []] = sharing.toSorted((a, b) => a.length - b.length);
     if (fewest.slice(0, maxCandidates).some((other) => factsOfFinding.every((fact) => other.has(fact))))
       continue;

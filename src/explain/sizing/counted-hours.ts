@@ -1,6 +1,5 @@
 /** Which hours of a workload's templates count for its amounts. The window and the earlier weeks are judged alike. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import type { HourlyKill } from '../../rank/ledger/earlier-templates.ts';
 import { higherHours, highest, listHours, placesWithData } from '../../rank/ledger/hour-rows.ts';
@@ -98,7 +97,7 @@ function generationsOf(
     some.map((one) => peaks.get(one) ?? []).reduce(higherHours, listHours(undefined, period));
   const all = highestOf(known);
   if (undone.size === 0 && highest(all) <= endedRatio * highest(all.slice(-24))) return [];
-  const generations = [...groupBy(known, revisionOf)].flatMap(([revision, members]) => {
+  const generations = [...Map.groupBy(known, revisionOf)].flatMap(([revision, members]) => {
     const templates = members.map(({ template }) => template);
     const own = highestOf(members);
     const parts = splitAtNewPods(placesWithData(own), templates, period);

@@ -2,7 +2,6 @@
  * The table of which pods ran in each hour. A workload's row has the most pods that it had at once. Pools and quotas sum one
  * hour of it at a time, after `growthIn` has brought that hour up to date. No amount may depend on the hour of the review.
  */
-import { valueAt } from '../../base/foundation/maps.ts';
 import { count } from '../../base/foundation/words.ts';
 import type { PodCounts, WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { comesInRuns } from './time-over.ts';
@@ -28,7 +27,7 @@ const daemonHours = new WeakMap<PodCounts, Uint32Array>();
 /** While nodes are replaced, a DaemonSet briefly runs on old and new ones. So its number must hold for three hours in a row. */
 function hoursOf({ workload, podCounts }: Counted): Uint32Array | undefined {
   if (podCounts === undefined || workload.kind !== 'DaemonSet') return podCounts?.hours;
-  return valueAt(daemonHours, podCounts, () =>
+  return daemonHours.getOrInsertComputed(podCounts, () =>
     podCounts.hours.map((_, i, all) => Math.min(...all.subarray(Math.max(0, i - 2), i + 1))),
   );
 }

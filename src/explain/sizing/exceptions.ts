@@ -3,7 +3,6 @@
 import { hoursOfDays } from '../../base/config/day-ranges.ts';
 import type { WorkloadException } from '../../base/config/exception-settings.ts';
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import { ownerNameOf } from '../../rank/cluster/names/role.ts';
@@ -23,7 +22,10 @@ export function exceptionLookup(all: readonly WorkloadException[] = []): Excepti
     place,
     matches: ownerMatcher(exception.workload),
   }));
-  const byName = groupBy(entries, ({ exception }) => readWorkloadName(exception.workload.toLowerCase()).name);
+  const byName = Map.groupBy(
+    entries,
+    ({ exception }) => readWorkloadName(exception.workload.toLowerCase()).name,
+  );
   return (workload) => {
     const name = workload.name.toLowerCase();
     return [name, ownerNameOf(name)]

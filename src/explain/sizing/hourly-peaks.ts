@@ -1,4 +1,3 @@
-import { extend } from '../../base/foundation/objects.ts';
 import type { HourlyPeaks } from '../../rank/cluster/workloads/workload-figures.ts';
 
 export type { HourlyPeaks };
@@ -37,7 +36,7 @@ export function summarizeHourlyPeaks(
         : hours.reduce((count, bytes) => (bytes > requestBytes ? count + 1 : count), 0) / sorted.length,
   };
   if (ratios === undefined || requestBytes === undefined) return summary;
-  return extend(summary, judgeHours(hours, requestBytes, ratios));
+  return { ...summary, ...judgeHours(hours, requestBytes, ratios) };
 }
 
 /**
@@ -49,9 +48,7 @@ export function withSkippedDays(
   all: HourlyPeaks | undefined,
 ): HourlyPeaks | undefined {
   if (all === undefined) return counted;
-  return counted
-    ? extend(counted, { peakRequestRatio: all.peakRequestRatio })
-    : extend(all, { observedHours: 0 });
+  return counted ? { ...counted, peakRequestRatio: all.peakRequestRatio } : { ...all, observedHours: 0 };
 }
 
 interface Peaked {

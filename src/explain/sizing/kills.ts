@@ -1,6 +1,5 @@
 /** What the OOM kills of a workload say about its need. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourAt } from '../../base/foundation/time.ts';
 import { type KillEvidence, type KillProof, killCause, killProof } from '../../base/kubelet/kill-cause.ts';
 import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
@@ -58,7 +57,7 @@ export function judgeKills(
   const judged = killed.flatMap((template) =>
     lastKills(template.kills).flatMap((kill) => judgeKill(kill, template, examine(kill), today) ?? []),
   );
-  const containers = [...groupBy(judged, ({ name }) => name).values()]
+  const containers = [...Map.groupBy(judged, ({ name }) => name).values()]
     .map(highestKill)
     // Drop limits that a user had to raise by hand and has raised: no amount is derived from them, so nothing is left to report.
     .filter(({ byHand, isLimitRaised }) => byHand === undefined || !isLimitRaised)

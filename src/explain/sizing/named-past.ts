@@ -1,6 +1,5 @@
 /** What a search by name has found of a workload: an upper bound, which counts wherever no owner was read. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { lastingKinds, ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -43,7 +42,7 @@ export function unownedTemplates(
     for (const one of own) hours[hourOf(one) - period.first] = one.bytes;
     return rowOfHours(hours, period.first);
   };
-  return [...groupBy(peaks, ({ cluster = '' }) => cluster).values()].flatMap((ofCluster) => {
+  return [...Map.groupBy(peaks, ({ cluster = '' }) => cluster).values()].flatMap((ofCluster) => {
     const cluster = ofCluster[0]?.cluster;
     const here = read.filter(({ spec }) => spec.cluster === cluster);
     const isUnexplained = ({ container, slot, bytes }: SlotPeak): boolean =>
@@ -51,7 +50,10 @@ export function unownedTemplates(
     const slots = new Set(ofCluster.filter(isUnexplained).map(({ slot }) => slot));
     return byContainers(ofCluster.filter(({ slot }) => slots.has(slot))).map((own): EarlierTemplate => {
       const rows = new Map(
-        [...groupBy(own, ({ container }) => container)].map(([name, some]) => [name, rowOf(some) as HourRow]),
+        [...Map.groupBy(own, ({ container }) => container)].map(([name, some]) => [
+          name,
+          rowOf(some) as HourRow,
+        ]),
       );
       const podPeaks = rows.get('');
       rows.delete('');
@@ -66,14 +68,16 @@ export function unownedTemplates(
 /** A slot with a rollout has the containers of both releases, so it also counts for those of the slot before. */
 function byContainers(peaks: readonly SlotPeak[]): SlotPeak[][] {
   const groups = new Map<string, SlotPeak[]>();
-  const slots = [...groupBy(peaks, ({ slot }) => String(slot)).values()];
+  const slots = [...Map.groupBy(peaks, ({ slot }) => String(slot)).values()];
   let before: readonly string[] = [];
   for (const own of slots.sort((a, b) => (a[0]?.slot ?? 0) - (b[0]?.slot ?? 0))) {
     const names = own.map(({ container }) => container).sort();
     const hasBoth =
       before.length > 1 && before.length < names.length && before.every((one) => names.includes(one));
     for (const set of hasBoth ? [before, names] : [names])
-      valueAt(groups, set.join(), () => []).push(...own.filter(({ container }) => set.includes(container)));
+      groups
+        .getOrInsertComputed(set.join(), () => [])
+        .push(...own.filter(({ container }) => set.includes(container)));
     before = names;
   }
   return [...groups.values()];

@@ -3,7 +3,6 @@
  */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { quantityOfBytes, quantityToNumber } from '../../base/foundation/quantity.ts';
 import { capitalized } from '../../base/foundation/words.ts';
 import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
@@ -39,7 +38,7 @@ export interface QuotaHour {
  * One sentence for each quota or LimitRange bound that the raises exceed. Raises in one namespace count toward a quota together.
  */
 export function exceededBounds(raises: readonly Raise[]): string[] {
-  const byQuota = groupBy(raises.flatMap(chargesOf), quotaKey);
+  const byQuota = Map.groupBy(raises.flatMap(chargesOf), quotaKey);
   return [...[...byQuota.values()].flatMap((all) => exceededQuota(all)), ...raises.flatMap(brokenRanges)];
 }
 

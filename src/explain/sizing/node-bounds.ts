@@ -3,7 +3,6 @@
  * offers up to 120 GiB.
  */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { statePrefix, type Taint } from '../../base/kubernetes/scheduling-rules.ts';
 import type { Node } from '../../rank/cluster/nodes/cluster.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -58,7 +57,7 @@ export function nodeBoundsLookup(
   { isIdle = false } = {},
 ): (workload: WorkloadKey) => NodeBounds {
   const lookups = new Map(
-    [...groupBy(nodes, ({ node }) => node.cluster ?? '')].map(([cluster, clusterNodes]) => [
+    [...Map.groupBy(nodes, ({ node }) => node.cluster ?? '')].map(([cluster, clusterNodes]) => [
       cluster,
       inCluster(clusterNodes, isIdle),
     ]),
@@ -122,7 +121,7 @@ function passingRoomBytes(nodes: readonly NodeWithPods[], isIdle: boolean): numb
 
 /** No metric exports tolerations, so a workload is assumed to tolerate the taints of the nodes on which it runs. */
 function toleratedRoomLookup(nodes: readonly SizedNode[]): (workload: WorkloadKey) => number {
-  const pools = [...groupBy(nodes, ({ taints }) => taints.join()).values()]
+  const pools = [...Map.groupBy(nodes, ({ taints }) => taints.join()).values()]
     .map((pool) => pool.reduce((a, b) => (b.roomBytes > a.roomBytes ? b : a)))
     .sort((a, b) => b.roomBytes - a.roomBytes || a.taints.length - b.taints.length);
   const [largest] = pools;
@@ -131,7 +130,7 @@ function toleratedRoomLookup(nodes: readonly SizedNode[]): (workload: WorkloadKe
   for (const { pods, taints } of nodes) {
     for (const { pod } of pods) {
       const key = ownerKeyText(pod);
-      const known = valueAt(tolerated, key, () => taints);
+      const known = tolerated.getOrInsertComputed(key, () => taints);
       if (taints.some((taint) => !known.includes(taint))) tolerated.set(key, [...known, ...taints]);
     }
   }

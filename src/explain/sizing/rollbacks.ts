@@ -1,6 +1,5 @@
 /** Which revisions of a workload were rolled back. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { higherHours, listHours, placesWithData } from '../../rank/ledger/hour-rows.ts';
@@ -82,7 +81,9 @@ export function releasesOf({ all, current }: Omit<WorkloadTemplates, 'lives'>, w
   const named = new Map<string, Pick<Revision, 'name' | 'line'> & { readonly templates: Template[] }>();
   for (const template of all) {
     for (const one of revisionsOf(template))
-      valueAt(named, joinKey(one.line, one.name), () => ({ ...one, templates: [] })).templates.push(template);
+      named
+        .getOrInsertComputed(joinKey(one.line, one.name), () => ({ ...one, templates: [] }))
+        .templates.push(template);
   }
   const revisions = [...named.values()].map((one): TemplatesRevision => {
     const ownPeaks = peaksOf(one.templates);

@@ -5,7 +5,6 @@
  * lowered. A workload without pods is judged by its last template.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import { lastingKinds, ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { OwnedPod, Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -115,7 +114,7 @@ function failureCounter(
 ): IndexedLedger['failedRunsOf'] {
   const keyOf = (workload: WorkloadKey): string =>
     workloadKeyText(familyOf(workload)?.key ?? { ...workload, name: ownerNameOf(workload.name) });
-  const byOwner = groupBy(runs, ({ cluster, namespace, workload }) =>
+  const byOwner = Map.groupBy(runs, ({ cluster, namespace, workload }) =>
     keyOf({ cluster, namespace, ...workload }),
   );
   return (workload) => (byOwner.size === 0 ? undefined : byOwner.get(keyOf(workload))?.length);

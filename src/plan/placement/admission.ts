@@ -1,6 +1,5 @@
 /** Places the pods of manifests together, and predicts evictions on their nodes. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { manifestName } from '../../base/kubernetes/manifests.ts';
 import type { PodScheduling, SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -97,7 +96,7 @@ export function admitWorkloads(
   workloads: readonly WantedWorkload[],
   facts: SchedulingFacts = keptScheduling(nodes),
 ): readonly Admission[] {
-  const running = groupBy(
+  const running = Map.groupBy(
     nodes.flatMap(({ pods }) => pods),
     ({ pod }) => ownerOf(pod),
   );
@@ -130,7 +129,7 @@ export function admitWorkloads(
     isReplaced,
   );
   const hostsOf = outcomesByWorkload(placement, isReplaced);
-  const pendingOf = groupBy(placement.pending, ({ pod }) => ownerOf(pod));
+  const pendingOf = Map.groupBy(placement.pending, ({ pod }) => ownerOf(pod));
   const getsNewNode = newNodeCheck(nodes, facts);
   const limits = placementLimits(
     nodes,
@@ -190,8 +189,8 @@ function outcomesByWorkload(
   const outcomes = new Map<string, HostOutcome[]>();
   for (const host of hosts) {
     const outcomeFor = simulateArrivals(host, isReplaced);
-    for (const [name, arrivedPods] of groupBy(host.arrived, ownerOf))
-      valueAt(outcomes, name, () => []).push(outcomeFor(arrivedPods));
+    for (const [name, arrivedPods] of Map.groupBy(host.arrived, ownerOf))
+      outcomes.getOrInsertComputed(name, () => []).push(outcomeFor(arrivedPods));
   }
   return outcomes;
 }

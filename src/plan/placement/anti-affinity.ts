@@ -1,6 +1,5 @@
 /** Required pod anti-affinity. It works both ways: a running pod also keeps new pods away. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { LabelMap, LabelSelector, PodTerm } from '../../base/kubernetes/scheduling-rules.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -56,7 +55,7 @@ export function createAntiAffinity(): AntiAffinity {
     for (const name of names) selectedNames.add(name);
     for (const { key } of term.labelSelector?.matchExpressions ?? []) selectedNames.add(key);
     const isLocal = !term.namespaces?.length && !term.namespaceSelector;
-    const index = valueAt(indexes, joinKey(String(isLocal), ...names), () =>
+    const index = indexes.getOrInsertComputed(joinKey(String(isLocal), ...names), () =>
       createIndex(names, isLocal, residents),
     );
     return [index, index.keyOf(namespace, required)];
@@ -78,7 +77,7 @@ export function createAntiAffinity(): AntiAffinity {
       for (const index of indexes.values()) enter(index, resident);
       for (const term of termsOf(resident)) {
         const [{ avoiding }, key] = locate(term, resident);
-        valueAt(avoiding, key, () => []).push(resident);
+        avoiding.getOrInsertComputed(key, () => []).push(resident);
       }
     },
     closedTo(pod) {
@@ -86,7 +85,10 @@ export function createAntiAffinity(): AntiAffinity {
       if (rivals.length === 0) return () => false;
       const selected = [...selectedNames].map((name) => pod.scheduling.labels?.[name]);
       const alike = JSON.stringify([pod.namespace, pod.scheduling.labels && selected, termsOf(pod)]);
-      const search = valueAt(searches, alike, (): Search => ({ compared: new Map(), closed: new Map() }));
+      const search = searches.getOrInsertComputed(
+        alike,
+        (): Search => ({ compared: new Map(), closed: new Map() }),
+      );
       for (const others of rivals) continueSearch(search, pod, others);
       const closed = [...search.closed];
       return (labels) => closed.some(([key, values]) => labels[key] !== undefined && values.has(labels[key]));
@@ -98,7 +100,7 @@ function continueSearch({ compared, closed }: Search, pod: Member, others: reado
   for (const other of others.slice(compared.get(others))) {
     for (const { topologyKey } of [...termsAgainst(pod, other), ...termsAgainst(other, pod)]) {
       const value = labelValue(other.nodeLabels, topologyKey);
-      if (value !== undefined) valueAt(closed, topologyKey, () => new Set<string>()).add(value);
+      if (value !== undefined) closed.getOrInsertComputed(topologyKey, () => new Set<string>()).add(value);
     }
   }
   compared.set(others, others.length);
@@ -120,7 +122,7 @@ function createIndex(names: readonly string[], isLocal: boolean, residents: read
 function enter({ names, keyOf, having }: Index, resident: Resident): void {
   const { namespace, scheduling } = resident;
   if (names.some((name) => scheduling.labels?.[name] === undefined)) return;
-  valueAt(having, keyOf(namespace, scheduling.labels), () => []).push(resident);
+  having.getOrInsertComputed(keyOf(namespace, scheduling.labels), () => []).push(resident);
 }
 
 /** Returns the labels that a pod must have to match the term. */

@@ -3,7 +3,6 @@
  * many pods. The requests that no counted pod explains are turned into pods that a trial can place.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import {
@@ -185,7 +184,7 @@ function busyTimes({ resources }: PoolModel, { past, now, varying }: PoolPast, p
   // The pods of a newer DaemonSet or node were in no sum then, so they took no other pod's place.
   const newerPods = (hour: number): number =>
     total(bound, ({ pods, podsIn }) => Math.max(0, pods.length - podsIn(hour)));
-  const byHour = groupBy([...sampled.entries()], ([, { atMs }]) => String(hourAt(atMs)));
+  const byHour = Map.groupBy([...sampled.entries()], ([, { atMs }]) => String(hourAt(atMs)));
   const hours = Array.from(byHour, ([hour, moments]): PoolHour => {
     const most = (amountOf: (moment: Moment) => number): number =>
       Math.max(...moments.map(([, moment]) => amountOf(moment)));

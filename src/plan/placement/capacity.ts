@@ -1,6 +1,5 @@
 /** The capacity of each pool and cluster. Every view shows this result. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
@@ -234,7 +233,10 @@ function idleMinimumOf({ isAutoscaled, isOfKarpenter, past, nodes }: Pool): numb
   const minNodes = sampled.reduce((min, moment) => Math.min(min, moment.nodes), nodes.length);
   const sizes = new Map<string, number>();
   const sizeOf = (resource: string): number =>
-    valueAt(sizes, resource, () => total(nodes, (node) => allocatableOf(node, resource)) / nodes.length);
+    sizes.getOrInsertComputed(
+      resource,
+      () => total(nodes, (node) => allocatableOf(node, resource)) / nodes.length,
+    );
   const idle = sampled.filter(
     ({ nodes: count, requests = {} }) =>
       count === minNodes &&

@@ -1,6 +1,5 @@
 /** The pools of one cluster with their past, and what kind of pool each is. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { isAddedOnDemand } from '../../rank/cluster/pools/node-supply.ts';
@@ -51,7 +50,7 @@ export const taintsOf = ({ node }: RankedNode): string => taintText(node.restric
 /** Virtual nodes are left out, because they report a size that no machine has. */
 export function machinesByCluster(nodes: readonly RankedNode[]): readonly (readonly RankedNode[])[] {
   const machines = nodes.filter(({ node }) => node.platform !== 'virtual');
-  return [...groupBy(machines, ({ node }) => node.cluster ?? '').values()];
+  return [...Map.groupBy(machines, ({ node }) => node.cluster ?? '').values()];
 }
 
 type PoolFacts = Partial<Pick<Snapshot, 'poolTraits' | 'poolWeek' | 'poolDays' | 'evaluatedAtMs'>>;

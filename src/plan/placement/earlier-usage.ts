@@ -1,6 +1,5 @@
 /** A pool keeps room for its highest usage before the window. The requests of that time don't count, because they may be changed since. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { Removal } from '../../rank/cluster/pools/pool-figures.ts';
 import { dayAt, type PoolDay } from '../../rank/ledger/pool-days.ts';
 import { emptyMoment } from '../../rank/ledger/pool-week.ts';
@@ -72,7 +71,7 @@ function withPredecessors(
   const ownDays = new Set(own.map(({ atMs }) => dayAt(atMs)));
   const others = all.filter((one) => one[field] !== name && mayBeReplaced(one));
   return own.concat(
-    [...groupBy(others, (one) => one[field]).values()]
+    [...Map.groupBy(others, (one) => one[field]).values()]
       .filter((days) => days.some(({ atMs }) => !ownDays.has(dayAt(atMs))))
       .flat(),
   );

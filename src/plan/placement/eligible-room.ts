@@ -1,4 +1,3 @@
-import { extend } from '../../base/foundation/objects.ts';
 import type { LabelMap, SchedulingRules } from '../../base/kubernetes/scheduling-rules.ts';
 import { lastingTaints, sizeOfNode } from '../../explain/sizing/node-bounds.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
@@ -37,7 +36,7 @@ export function withEligibleRoom(snapshot: Snapshot, known: KnownRules): Snapsho
         ({ name, scheduling }) =>
           name === pod?.node || nodeObstacle(name, scheduling, { rules }) === undefined,
       ) ?? {};
-    return extend(summary, { nodeRoomBytes: roomBytes === Infinity ? undefined : roomBytes });
+    return { ...summary, nodeRoomBytes: roomBytes === Infinity ? undefined : roomBytes };
   });
   return Object.freeze({ ...snapshot, workloads: Object.freeze(workloads) });
 }

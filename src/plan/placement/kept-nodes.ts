@@ -1,6 +1,5 @@
 /** Finds the nodes that must not be removed, however much room the others have. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { ClosedBudget } from '../../base/kubernetes/constraint-objects.ts';
@@ -23,7 +22,7 @@ export function keptNodes(
   facts: SchedulingFacts,
   traits: KnownTraits | undefined,
 ): ReadonlyMap<string, KeptNode> {
-  const byNamespace = groupBy(
+  const byNamespace = Map.groupBy(
     constraints.closedBudgets.length > 0 ? nodes.flatMap(movingPods) : [],
     (pod) => pod.namespace,
   );

@@ -1,6 +1,5 @@
 /** Reduces the placement rules of pods to what a trial can check quickly: the nodes that each may use, and whom it avoids. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { arePortsInConflict } from '../../base/kubernetes/host-ports.ts';
 import type { SchedulingFacts } from '../../rank/cluster/nodes/scheduling.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
@@ -46,7 +45,7 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
   const keyOf = ownerTextLookup();
   const all = new Map<string, Replicas>();
   const replicasOf = (pod: Pod): Replicas =>
-    valueAt(all, keyOf(pod), () => ({
+    all.getOrInsertComputed(keyOf(pod), () => ({
       key: keyOf(pod),
       namespace: pod.namespace,
       scheduling: facts.ofPod(pod),
@@ -99,7 +98,7 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
         volumes,
         domains,
       ]);
-      const allowed = valueAt(known, needs, () => {
+      const allowed = known.getOrInsertComputed(needs, () => {
         // If it is unknown which nodes can mount a volume, the volume excludes no node here. Such a volume already prevents a
         // removal before any trial, and it must not hold back a raise.
         const open = [...hosts].filter(
@@ -116,7 +115,10 @@ export function modelRules(pools: readonly Pool[], facts: SchedulingFacts): Mode
   }
 
   const workloads = new Map<string, ModelWorkload>();
-  return { workloadOf: (pod) => valueAt(workloads, keyOf(pod), () => describe(pod)), affinitiesAmong };
+  return {
+    workloadOf: (pod) => workloads.getOrInsertComputed(keyOf(pod), () => describe(pod)),
+    affinitiesAmong,
+  };
 }
 
 /** Required anti-affinity and host ports work both ways. One pod stands for all replicas. */
@@ -126,7 +128,7 @@ function markAntiAffinity(all: readonly Replicas[]): void {
     else subject.domains = (subject.domains ?? new Set()).add(label);
   }
   const withRules = all.filter(({ scheduling }) => scheduling.rules);
-  const byNamespace = groupBy(withRules, ({ namespace }) => namespace);
+  const byNamespace = Map.groupBy(withRules, ({ namespace }) => namespace);
   const withPorts = withRules.filter(({ scheduling }) => scheduling.rules?.hostPorts?.length);
   for (const subject of withRules) {
     const { antiAffinity = [], hostPorts = [] } = subject.scheduling.rules ?? {};

@@ -1,6 +1,5 @@
 /** Groups nodes in two ways: by node pool, and by the pods that they accept. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import type { Taint } from '../../base/kubernetes/scheduling-rules.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -31,7 +30,7 @@ export function nodePools(all: readonly RankedNode[], known?: KnownTraits): read
       taints: restrictions?.taints ?? [],
       capacityBytes,
     };
-  return [...groupBy(all, (one) => poolNameOf(traitsOf(one)))].map(([name, nodes]) => ({
+  return [...Map.groupBy(all, (one) => poolNameOf(traitsOf(one)))].map(([name, nodes]) => ({
     name,
     nodes,
     isOfKarpenter: nodes.every((one) => traitsOf(one).isOfKarpenter),
@@ -74,7 +73,7 @@ interface TaintGroup {
 
 /** A pod keeps its platform, and is assumed to tolerate the taints of its node. */
 export function taintGroups(all: readonly RankedNode[]): readonly TaintGroup[] {
-  const groups = groupBy(all, (ranked) => JSON.stringify([ranked.node.platform, lastingTaints(ranked)]));
+  const groups = Map.groupBy(all, (ranked) => JSON.stringify([ranked.node.platform, lastingTaints(ranked)]));
   const pools = [...groups.values()].map((nodes) => ({
     nodes,
     platform: nodes[0]?.node.platform,

@@ -1,4 +1,3 @@
-import { valueAt } from '../../base/foundation/maps.ts';
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import { cgroupRequest } from '../../base/kubelet/request.ts';
 import type { Recommendation } from '../../explain/sizing/recommendation.ts';
@@ -149,7 +148,7 @@ export function packFirstFit(pods: readonly Demand[], nodes: readonly Room[]): P
   const lastRooms = new Map<Demand['reaches'], Map<string, number>>();
   for (const pod of pods.toSorted((a, b) => b.memoryBytes - a.memoryBytes)) {
     const { memoryBytes: neededBytes, cpuCores: neededCores } = pod;
-    const lastRoom = valueAt(lastRooms, pod.reaches, () => new Map<string, number>());
+    const lastRoom = lastRooms.getOrInsertComputed(pod.reaches, () => new Map<string, number>());
     const size = `${neededBytes} ${neededCores}`;
     let room = lastRoom.get(size) ?? 0;
     while (

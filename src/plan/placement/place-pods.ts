@@ -6,7 +6,6 @@
  * node moves only to nodes with the same taints. Critical add-ons may also move to nodes without taints.
  */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { arePortsInConflict, type HostPort } from '../../base/kubernetes/host-ports.ts';
 import type { LabelMap } from '../../base/kubernetes/scheduling-rules.ts';
 import { canSimulate } from '../../explain/advice/simulation/simulate.ts';
@@ -90,7 +89,7 @@ export function placePods(
   isReplaced?: (pod: Pod) => boolean,
 ): Placement {
   const hosts = nodes.map((node) => emptyHost(node, facts.ofNode(node.node)));
-  const hostsByName = groupBy(hosts, ({ node }) => node.node.name);
+  const hostsByName = Map.groupBy(hosts, ({ node }) => node.node.name);
   const antiAffinity = createAntiAffinity();
   const occupy = (host: Host, pod: Pod, scheduling: PodScheduling): void => {
     reserve(host, pod, scheduling);
@@ -120,7 +119,8 @@ export function placePods(
       const count = (): readonly Obstacle[] =>
         countObstacles(choice.flatMap((other) => obstacleOn(other) ?? []));
       const obstacles =
-        fitsNowhere.get(scheduling) ?? (needsScan ? count() : valueAt(sameObstacles, needsOf(one), count));
+        fitsNowhere.get(scheduling) ??
+        (needsScan ? count() : sameObstacles.getOrInsertComputed(needsOf(one), count));
       if (nodeName === undefined) fitsNowhere.set(scheduling, obstacles);
       pending.push({ pod, obstacles });
     } else {
@@ -275,8 +275,7 @@ function openHostSearch(hosts: readonly Host[]): (one: NewPod) => Host | undefin
   return (one) => {
     const bytes = requestedBytes(one.pod, one.scheduling);
     if (searches.size > maxSearches) searches.clear();
-    const shares = valueAt(
-      searches,
+    const shares = searches.getOrInsertComputed(
       needsOf(one),
       () => new Tournament(hosts.map((host) => freeShare(host, bytes))),
     );
@@ -293,7 +292,7 @@ function openHostSearch(hosts: readonly Host[]): (one: NewPod) => Host | undefin
 
 /** @param reasons one for each node. */
 export function countObstacles(reasons: readonly string[]): readonly Obstacle[] {
-  return [...groupBy(reasons, (reason) => reason)]
+  return [...Map.groupBy(reasons, (reason) => reason)]
     .map(([reason, { length }]) => ({ reason, nodes: length }))
     .sort((a, b) => b.nodes - a.nodes);
 }

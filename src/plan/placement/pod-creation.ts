@@ -1,6 +1,5 @@
 /** Simulates how the API server admits the pods of manifests: defaults first, then validation, LimitRanges and quotas. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { quantityOfBytes } from '../../base/foundation/quantity.ts';
 import type { KubeletRules } from '../../base/kubelet/kubelet-version.ts';
 import { hasPodLevelResources, type PodSpec } from '../../base/kubelet/pod-spec.ts';
@@ -51,7 +50,7 @@ export function podCreation(
   const policies = joinPolicies([cluster.objects ?? {}, manifests]);
   const replaced = new Set(manifests.workloads.map(manifestName));
   const byNamespace = <One extends { readonly namespace: string }>(all: readonly One[]) => {
-    const groups = groupBy(all, ({ namespace }) => namespace);
+    const groups = Map.groupBy(all, ({ namespace }) => namespace);
     return (namespace: string): readonly One[] => groups.get(namespace) ?? [];
   };
   const existing = policies.quotas.length > 0 ? existingPods(cluster) : [];
@@ -68,7 +67,7 @@ export function podCreation(
     const spec = cluster.rules.defaultsPodLevelLate
       ? withLateDefaults({ ...defaulted.spec, resources: podResources })
       : defaulted.spec;
-    const demandsOf = valueAt(demands, namespace, () =>
+    const demandsOf = demands.getOrInsertComputed(namespace, () =>
       quotaDemands(quotasIn(namespace), stayingIn(namespace)),
     );
     const { hasDeadline } = pod;

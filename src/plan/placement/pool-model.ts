@@ -5,7 +5,6 @@
  * is unknown, some trials assume zero. The others use the pod's limit, or its peak if that is unknown too.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { nearestThreshold } from '../../base/kubelet/headroom.ts';
@@ -83,7 +82,7 @@ export function* rolloutModels(snapshot: PoolSnapshot): Steps<readonly PoolModel
   for (const pools of poolsOf(snapshot)) {
     const modelOf = modelMaker(snapshot, pools);
     const fixed = pools.filter(({ isAutoscaled }) => !isAutoscaled);
-    for (const alike of groupBy(fixed, kindOf).values()) models.push(yield* modelOf(alike, 'rollout'));
+    for (const alike of Map.groupBy(fixed, kindOf).values()) models.push(yield* modelOf(alike, 'rollout'));
     for (const pool of pools)
       if (pool.isAutoscaled) models.push(onlyBound(yield* modelOf([pool], 'rollout')));
   }
@@ -143,7 +142,7 @@ export function modelMaker(snapshot: PoolSnapshot, all: readonly Pool[]): ModelM
 
   /** A workload is shared among pools as its pods are now. Without pods, it belongs to the pool of its last one. */
   function varyingIn(pools: readonly Pool[], nodes: readonly ModelNode[]): readonly VaryingWorkload[] {
-    const byKey = groupBy(
+    const byKey = Map.groupBy(
       nodes.flatMap(({ pods }) => pods),
       ({ workload }) => workload.key,
     );

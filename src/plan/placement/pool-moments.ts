@@ -1,6 +1,5 @@
 /** What pools used and requested through the window, against the nodes that they had at each moment. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import type { BusiestTime, Capacity, CapacityWeek } from '../../rank/cluster/pools/pool-figures.ts';
 import { emptyMoment, type PastPool, type PoolMoment, type PoolWeek } from '../../rank/ledger/pool-week.ts';
@@ -61,7 +60,10 @@ export function sumMoments(pools: readonly (readonly Moment[])[]): readonly Mome
   if (pools.length <= 1) return pools[0] ?? [];
   const sums = new Map<number, Moment>();
   for (const moment of pools.flat()) {
-    const sum = valueAt(sums, moment.atMs, (): Moment => ({ atMs: moment.atMs, ...emptyMoment() }));
+    const sum = sums.getOrInsertComputed(
+      moment.atMs,
+      (): Moment => ({ atMs: moment.atMs, ...emptyMoment() }),
+    );
     for (const field of ['nodes', 'allocatableBytes', 'measuredBytes', 'usedBytes', 'wholeNodes'] as const)
       sum[field] += moment[field];
     for (const resource in moment.requests) {
@@ -181,7 +183,7 @@ export function hourlyWeek(
   ofCluster: readonly Moment[],
   { startMs, endMs }: PoolWeek,
 ): CapacityWeek {
-  const byHour = groupBy(past, ({ atMs }) => String(hourOf(atMs)));
+  const byHour = Map.groupBy(past, ({ atMs }) => String(hourOf(atMs)));
   const known = new Set(ofCluster.map(({ atMs }) => hourOf(atMs)));
   const first = hourOf(startMs) + 1;
   const hours = Array.from({ length: hourOf(endMs) - first + 1 }, (_, i) => {

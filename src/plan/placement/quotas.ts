@@ -1,6 +1,5 @@
 /** How ResourceQuotas count pods (pkg/quota/v1/evaluator/core/pods.go). */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { formatQuantity, parseQuantity, type Quantity } from '../../base/foundation/quantity.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import {
@@ -96,7 +95,7 @@ export function quotaDemands(
     const applying = quotas.filter((quota) => isInScope(pod, quota));
     return {
       charges: applying
-        .flatMap((quota) => valueAt(allowances, quota, () => allowancesOf(quota)))
+        .flatMap((quota) => allowances.getOrInsertComputed(quota, () => allowancesOf(quota)))
         .map((allowance) => ({ allowance, nanos: usageOf(pod, allowance.resource) }))
         // A pod that takes nothing is created even if the quota is exceeded.
         .filter(({ nanos }) => nanos > 0n),

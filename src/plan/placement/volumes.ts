@@ -1,6 +1,5 @@
 /** Turns each volume into node terms, so that `nodeObstacle` treats it like a required node affinity. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import type {
   ClosedBudget,
   ConstraintObjects,
@@ -130,7 +129,7 @@ function listedVolumes(
 ): Volumes {
   const mountingNodes = new Map<string, string[]>();
   for (const { claims, node } of pods)
-    if (node) for (const claim of claims) valueAt(mountingNodes, claim, () => []).push(node);
+    if (node) for (const claim of claims) mountingNodes.getOrInsertComputed(claim, () => []).push(node);
   const listed = new Map<string, ClaimedVolume>();
   for (const { claim, driver, server, nodeTerms } of volumes) {
     if (claim === undefined) continue;

@@ -6,7 +6,6 @@
  * can't hold their peaks. A pod that has no other node today may wait in a failure, because the removal is not the cause.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
@@ -94,7 +93,7 @@ export function drainJudge(pool: PoolModel, changes: Changes, planTimes: readonl
 /** Returns a workload whose three replicas may need three nodes of this pool. Replicas in other pools need none here. */
 function quorumIn({ nodes }: PoolModel): string | undefined {
   const names = nodes.flatMap(({ pods }) => pods.flatMap(({ workload }) => workload.possibleQuorum ?? []));
-  for (const [name, replicas] of groupBy(names, String)) if (replicas.length >= 3) return name;
+  for (const [name, replicas] of Map.groupBy(names, String)) if (replicas.length >= 3) return name;
   return undefined;
 }
 
@@ -190,7 +189,7 @@ function* move(
 function failureOf(pod: ModelPod, hosts: readonly Host[], { resources }: PoolModel): Failure {
   const { nodeAffinity, workload } = pod;
   const open = hosts.filter(({ node }) => node.accepts === 'all');
-  const byResource = groupBy(open, (host) => resources[lackingResource(pod, host)] ?? '');
+  const byResource = Map.groupBy(open, (host) => resources[lackingResource(pod, host)] ?? '');
   const [resource] = sortBy([...byResource.keys()], (name) => -(byResource.get(name)?.length ?? 0));
   if (resource === undefined) return { limit: { kind: 'last_nodes' } };
   if (!byResource.has('')) return { limit: { kind: 'requests', resource }, nodeAffinity };

@@ -8,7 +8,6 @@
  * result says why the list is not longer.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import type { RemovalLimit } from '../../rank/cluster/pools/pool-figures.ts';
@@ -127,7 +126,7 @@ function drainOrder({ nodes }: PoolModel, { first, kept }: Choice): readonly Mod
   const byLoad = sortBy(nodes, (node) => memoryLoad(hostOf(node)));
   const preferred = [...new Set([...front, ...sortBy(byLoad, ({ hasState }) => Number(hasState === true))])];
   const leftAfter = new Map<ModelNode, number>();
-  for (const [zone, inZone] of groupBy(preferred, (node) => node.zone ?? '')) {
+  for (const [zone, inZone] of Map.groupBy(preferred, (node) => node.zone ?? '')) {
     const open = inZone.filter(({ accepts }) => accepts === 'all');
     const last = open.find(({ name }) => kept.has(name)) ?? open.at(-1) ?? inZone.at(-1);
     const candidates = inZone.filter((node) => !kept.has(node.name) && (zone === '' || node !== last));

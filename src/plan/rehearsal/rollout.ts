@@ -1,5 +1,4 @@
 /** One trial of rolling out changes in a pool. */
-import { valueAt } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { type Change, type Changes, changedPod, type ModelPod, memoryIn, raisedPods } from './model.ts';
@@ -47,7 +46,8 @@ export function* rollOut(
   const running = new Map<string, BoundPod[]>();
   for (const host of hosts)
     for (const pod of host.pods)
-      if (changes.has(pod.workload.key)) valueAt(running, pod.workload.key, () => []).push({ pod, host });
+      if (changes.has(pod.workload.key))
+        running.getOrInsertComputed(pod.workload.key, () => []).push({ pod, host });
   const rollouts: Rollout[] = [];
   for (const [key, change] of changes) {
     const oldPods = running.get(key);

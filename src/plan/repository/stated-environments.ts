@@ -1,6 +1,5 @@
 /** Checks the setting `review.environment` against the repository, and proposes entries for the clusters that aren't placed. */
 import type { StatedEnvironment } from '../../base/config/environment-settings.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { hasPart, resemblance } from './files/words.ts';
@@ -28,7 +27,7 @@ export function adviseEnvironments(
 ): EnvironmentAdvice {
   const names = chainsOf(roots).flatMap((chain) => [...pathNames(chain).flat(), ...destinationNames(chain)]);
   const open = [...deployers].filter(([, { choices }]) => choices.length > 0);
-  const byCluster = groupBy(open, ([{ workload }]) => workload.cluster ?? '');
+  const byCluster = Map.groupBy(open, ([{ workload }]) => workload.cluster ?? '');
   const unplaced = [...byCluster.keys()].sort(compareText);
   const offersOf = (cluster: string): string[][] =>
     (byCluster.get(cluster) ?? []).map(([running, { choices }]) =>
@@ -53,7 +52,7 @@ export function adviseEnvironments(
   }
   return {
     unplaced,
-    proposed: [...groupBy(pairs, ({ name }) => name)].map(([name, all]) => ({
+    proposed: [...Map.groupBy(pairs, ({ name }) => name)].map(([name, all]) => ({
       name,
       clusters: [...new Set(all.map(({ cluster }) => cluster))],
     })),

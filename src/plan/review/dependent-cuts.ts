@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/foundation/maps.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { findCrowding } from './new-requests.ts';
@@ -16,7 +15,7 @@ export function findDependentCuts(
   nodes: readonly RankedNode[],
 ): ReadonlyMap<ReviewPatch, readonly string[]> {
   const isRaised = ({ patchedBytes = 0, requestBytes }: ReviewPatch): boolean => patchedBytes > requestBytes;
-  const raisedPods = groupBy(
+  const raisedPods = Map.groupBy(
     changes.filter(isRaised).flatMap(({ pods }) => pods),
     nodeOf,
   );

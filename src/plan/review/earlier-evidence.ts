@@ -1,6 +1,5 @@
 /** Which workloads need their earlier weeks, and what those change in a summary. */
 
-import { extend } from '../../base/foundation/objects.ts';
 import { killedNeedBytes } from '../../explain/sizing/gate.ts';
 import { minRunDays } from '../../explain/sizing/hourly-peaks.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
@@ -46,10 +45,10 @@ export function withLookBack(summary: WorkloadSummary, found: LookBack, rule: Si
       ? { missingEvidence: missingEvidence === 'look_back_unread' ? undefined : missingEvidence }
       : {
           missingEvidence: runs.missingEvidence,
-          hourly: hourly && extend(hourly, { runDays: runs.days }),
+          hourly: hourly && { ...hourly, runDays: runs.days },
           lastHour: hourly || lastHour === undefined ? lastHour : runs.lastHour,
         };
-  return concluded(extend(summary, { lookBack, ...revised }), rule, true);
+  return concluded({ ...summary, lookBack, ...revised }, rule, true);
 }
 
 /** What the containers that are killed at their limit needed in the earlier weeks. */

@@ -1,7 +1,6 @@
 /** Whether a workload's excess over its request matters, and who can fix it. */
 
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
@@ -62,7 +61,7 @@ export interface JudgedWorkload extends WorkloadWithPods {
 
 /** A family is judged with the pods of its runs. */
 export function judgeExcesses(snapshot: Snapshot, all: readonly WorkloadWithPods[]): JudgedWorkload[] {
-  const runsOf = groupBy(all, ({ summary: { family } }) => (family ? workloadKeyText(family) : ''));
+  const runsOf = Map.groupBy(all, ({ summary: { family } }) => (family ? workloadKeyText(family) : ''));
   const workloads = all.map((one) => {
     const runs = one.pods.length === 0 && runsOf.get(workloadKeyText(one.summary.workload));
     return runs ? { ...one, pods: runs.flatMap(({ pods }) => pods) } : one;
@@ -135,7 +134,7 @@ function mayHaveBeenTight({ days, signals }: RankedNode): boolean {
  * number doesn't count as generated here, because tenants such as `shop-1001` have their own settings.
  */
 function joinSiblings(snapshot: Snapshot, over: readonly JudgedWorkload[]): void {
-  const groups = groupBy(over, ({ summary: { workload, family } }) => {
+  const groups = Map.groupBy(over, ({ summary: { workload, family } }) => {
     const isAlone = workload.kind === 'Pod' || family !== undefined || /-\d{3,7}$/.test(workload.name);
     const shared = isAlone ? undefined : possibleFamilyOf(workload);
     return shared ? joinKey(workloadKeyText(shared), teamOf(snapshot, workload)) : '';

@@ -1,6 +1,5 @@
 /** Builds the facts behind a plan, for the service and for a review. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { quantityOfBytes } from '../../base/foundation/quantity.ts';
 import type { ContainerSpec, PodSpec, ResourceList } from '../../base/kubelet/pod-spec.ts';
 import type { PodSpecs } from '../../base/kubernetes/pod-specs.ts';
@@ -45,7 +44,7 @@ export function buildFacts(sources: FactSources): ReviewFacts {
   function templateSpecOf(pod: Pod): PodSpec | undefined {
     if (withoutLimits?.has(pod.cluster ?? '') && !hasNoResources(pod)) return undefined;
     const template = templateOf(pod)?.spec;
-    return template && valueAt(specs, template, () => podSpecOf(template));
+    return template && specs.getOrInsertComputed(template, () => podSpecOf(template));
   }
   const specOf = queried?.specOf ?? templateSpecOf;
   return {

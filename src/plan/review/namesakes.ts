@@ -1,7 +1,5 @@
 /** Compares a workload with those of the same name in other clusters, because they may deploy the same manifest. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
 import { advisedTotalBytes } from '../../explain/sizing/plan-entry.ts';
@@ -80,7 +78,7 @@ export function withBusierClusters(
   { namesakes: outside }: Review,
 ): ReadonlyMap<WorkloadReview, Decision> {
   if (!outside?.size && new Set(plan.keys().map(({ workload }) => workload.cluster)).size < 2) return plan;
-  const byName = groupBy([...plan.keys()], namesakeKey);
+  const byName = Map.groupBy([...plan.keys()], namesakeKey);
   return new Map(
     plan.entries().map(([one, decision]): [WorkloadReview, Decision] => {
       const { entry } = decision;
@@ -94,7 +92,7 @@ export function withBusierClusters(
         (other) => plan.get(other),
         outside?.get(workloadKeyText(one.workload)),
       );
-      return [one, busierCluster ? { ...decision, entry: extend(entry, { busierCluster }) } : decision];
+      return [one, busierCluster ? { ...decision, entry: { ...entry, busierCluster } } : decision];
     }),
   );
 }

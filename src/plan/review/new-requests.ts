@@ -1,6 +1,5 @@
 /** Tests the requests that a review recommends, all together, with every pod on its current node. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { nearestThreshold } from '../../base/kubelet/headroom.ts';
 import { shortageOf, takeMemory } from '../../explain/advice/planner/short-node.ts';
 import { evictedBy, type Trial, tryChanges } from '../../explain/advice/planner/trial.ts';
@@ -126,7 +125,7 @@ export function findAwaitedRaises<Request extends NewRequest>(
   const { fillsWith, accept } = fillsAfterRaises(made, nodes);
   for (const cut of largestCutsFirst(made)) accept(fillsWith(cut));
   const raisedPods = undecided.flatMap((raise) => raise.pods.map((ranked) => ({ raise, ranked })));
-  const raisesOn = groupBy(raisedPods, ({ ranked: { pod } }) => joinKey(pod.cluster, pod.node));
+  const raisesOn = Map.groupBy(raisedPods, ({ ranked: { pod } }) => joinKey(pod.cluster, pod.node));
   /** Returns undefined if even all raises on the node together don't make the cut safe. */
   function raisesFor({ node, pods, bytes }: Fill): readonly Request[] | undefined {
     const needed: Request[] = [];
@@ -170,7 +169,7 @@ function fillsAfterRaises(requests: readonly NewRequest[], nodes: readonly Ranke
     }
   return {
     fillsWith: (cut) =>
-      [...groupBy(cut.pods, ({ pod }) => pod.node).values()].flatMap((pods) => {
+      [...Map.groupBy(cut.pods, ({ pod }) => pod.node).values()].flatMap((pods) => {
         const node = pods[0] && nodeOf.get(pods[0]);
         return node ? { node, pods, bytes: (filledBytes.get(node) ?? 0) + freedBytes(cut, pods) } : [];
       }),

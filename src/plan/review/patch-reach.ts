@@ -3,7 +3,6 @@
  * and providers overwrite the template's amounts.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { WorkloadTemplate } from '../../base/kubernetes/workload-templates.ts';
 import { wasMutated } from '../../explain/sizing/changed-template.ts';
 import type { ContainerSizing } from '../../explain/sizing/container-sizing.ts';
@@ -88,7 +87,7 @@ function sharedSidecars(all: readonly SizedWorkload[]): ReadonlySet<string> {
     new Set(users.map(({ name }) => name)).size >= minSharingWorkloads &&
     new Set(users.map(({ namespace }) => namespace)).size > 1;
   return new Set(
-    [...groupBy(uses, ({ key }) => key)].flatMap(([key, users]) => (isShared(users) ? key : [])),
+    [...Map.groupBy(uses, ({ key }) => key)].flatMap(([key, users]) => (isShared(users) ? key : [])),
   );
 }
 

@@ -3,7 +3,7 @@
  * amounts do.
  */
 
-import { connectedGroups, groupBy } from '../../base/foundation/maps.ts';
+import { connectedGroups } from '../../base/foundation/connected-groups.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import {
   allWorkloads,
@@ -20,7 +20,7 @@ type Members = readonly WorkloadReview[];
 
 /** The workloads of each name, in all clusters. */
 export function namesakesIn(fleet: Fleet): ReadonlyMap<string, Members> {
-  return groupBy(allWorkloads(fleet), namesakeKey);
+  return Map.groupBy(allWorkloads(fleet), namesakeKey);
 }
 
 /**
@@ -54,7 +54,7 @@ export function patchSharers(fleet: Fleet): readonly Sharers[] {
 /** Whether the highest needs of the members are enough for all namesakes. */
 function covers(members: Members, namesakes: Members, fleet: Fleet): boolean {
   const needsOf = (some: Members) => some.flatMap((one) => neededParts(one, needOf(decisionIn(fleet, one))));
-  const own = groupBy(needsOf(members), ({ name }) => name);
+  const own = Map.groupBy(needsOf(members), ({ name }) => name);
   return needsOf(namesakes).every(({ name, recommendedRequestBytes = 0, recommendedLimitBytes = 0 }) => {
     const parts = own.get(name) ?? [];
     const changesLimit = parts.some((part) => part.recommendedLimitBytes !== part.limitBytes);

@@ -8,8 +8,6 @@
  * review that leaves out a raise also holds back a lower request that depends on it, and no alert advises that request.
  */
 
-import { valueAt } from '../../base/foundation/maps.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { fitsNodes } from '../../explain/sizing/gate.ts';
@@ -53,7 +51,7 @@ export function planOf(review: Review): Plan {
 
 /** Like `planOf`, but in steps. */
 export function* planOnce(review: Review): Steps<Plan> {
-  const planned = valueAt(plannedReviews, review.all ?? review.workloads, () => []);
+  const planned = plannedReviews.getOrInsertComputed(review.all ?? review.workloads, () => []);
   const original = planned.find((other) => haveSamePlan(other, review));
   const plan = (original && plans.get(original)) ?? (yield* planInSteps(review));
   if (original === undefined) planned.push(review);
@@ -88,7 +86,7 @@ export function planEntries(plan: Plan): ReadonlyMap<string, PlanEntry> {
     [...plan].flatMap(([workload, { entry, change }]) => {
       if (entry === undefined) return [];
       const hasPatch = entry.requestBytes !== undefined;
-      const kept = hasPatch ? extend(entry, { patchJson: JSON.stringify(change?.patch) }) : entry;
+      const kept = hasPatch ? { ...entry, patchJson: JSON.stringify(change?.patch) } : entry;
       return keysOf(workload).map((key) => [key, kept] as const);
     }),
   );

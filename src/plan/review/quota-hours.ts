@@ -1,6 +1,5 @@
 /** What a ResourceQuota would hold in each hour of the window. It reports only what today's pods use. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { growthIn, isJob, type PodRow, podRowOf } from '../../explain/sizing/counted-pods.ts';
 import { limitOf, type QuotaHour } from '../../explain/sizing/namespace-gate.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -15,12 +14,12 @@ type HoursLookup = (workload: WorkloadReview, quota: MemoryQuota) => readonly Qu
 const lookups = new WeakMap<readonly WorkloadReview[], HoursLookup>();
 
 export function quotaHoursAmong(all: readonly WorkloadReview[]): HoursLookup {
-  return valueAt(lookups, all, () => {
+  return lookups.getOrInsertComputed(all, () => {
     const placeOf = ({ cluster, namespace }: WorkloadKey): string => joinKey(cluster, namespace);
-    const byNamespace = groupBy(all, ({ workload }) => placeOf(workload));
+    const byNamespace = Map.groupBy(all, ({ workload }) => placeOf(workload));
     const tables = new Map<string, ReturnType<typeof quotaTable>>();
     return ({ workload }, quota) =>
-      valueAt(tables, joinKey(placeOf(workload), quota.name, quota.resource), () =>
+      tables.getOrInsertComputed(joinKey(placeOf(workload), quota.name, quota.resource), () =>
         quotaTable(byNamespace.get(placeOf(workload)) ?? [], quota),
       )(workload);
   });

@@ -1,5 +1,3 @@
-import { groupBy } from '../../base/foundation/maps.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { sentences } from '../../base/foundation/words.ts';
 import { isCriticalPod, SYSTEM_CRITICAL_PRIORITY } from '../../base/kubelet/critical.ts';
@@ -122,7 +120,7 @@ function withFamilies(
   workloads: readonly WorkloadSummary[],
   podsOf: ReadonlyMap<string, readonly RankedPod[]>,
 ): readonly WorkloadWithPods[] {
-  const groups = groupBy(workloads, ({ workload, family = workload }) => workloadKeyText(family));
+  const groups = Map.groupBy(workloads, ({ workload, family = workload }) => workloadKeyText(family));
   return [...groups.values()].map((members) => {
     const summary = members.find((one) => !isRunOfFamily(one)) ?? (members[0] as WorkloadSummary);
     const pods = members.flatMap(({ workload }) => podsOf.get(workloadKeyText(workload)) ?? []);
@@ -166,23 +164,25 @@ export function* reviewInSteps(
     const summary =
       exceptions === undefined ? known : withException(known, exceptionOf(known.workload), settings);
     const sized = sizeWorkload(summary, pods, facts, settings);
-    const subject = extend(sized, {
+    const subject = {
+      ...sized,
       target,
       outlivedBy: new Set(pods.flatMap(({ pod }) => outliversOf(pod))).size,
       nodeSizes: needsByNodeSize(pods, capacityOf),
       defaultRequestsBytes: facts.defaultRequestsBytes(summary.workload),
-    });
+    };
     const findings =
       summary.isStatic || summary.exception?.isIgnored ? [] : findAll(workloadFindings, subject);
     const canBeKilled = (sized.oomKills ?? 0) > 0 || pods.some(({ pod }) => !isCriticalPod(pod));
-    return extend(sized, {
+    return {
+      ...sized,
       target,
       alternatives: alternativesOf(sized, facts, settings),
       withRaisedLimits: withRaisedLimits(sized, facts, settings),
       smallestNodeBytes: pods.reduce((min, { pod }) => Math.min(min, capacityOf(pod) ?? min), Infinity),
       findings,
       isInDanger: canBeKilled && findings.some(isDanger),
-    });
+    };
   });
   const providerOf = providerLookup(nodes.map(({ node }) => node));
   const reachOf = patchReachLookup(
@@ -205,7 +205,7 @@ export function* reviewInSteps(
   return {
     source: facts.source,
     workloads: yield* mapInSteps(reviewed, reviewedAtOnce, (one) => {
-      const review = extend(one, { reach: reachOf(one), lacksClaim: lacksClaim(one, snapshot) });
+      const review = { ...one, reach: reachOf(one), lacksClaim: lacksClaim(one, snapshot) };
       return Object.assign(
         review,
         unprovenCutsOf(review, facts, settings, 1000 * (snapshot.lookBackSeconds ?? 0)),

@@ -1,6 +1,5 @@
 /** Says for each workload how far its request can be lowered, and what is in the way. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { finishAtOnce, mapInSteps, type Steps } from '../../base/foundation/steps.ts';
 import { isIdleAllDay, totaledBytes } from '../../explain/sizing/counted-pods.ts';
 import type { Gain, Saving, SavingReason } from '../../rank/cluster/workloads/savings.ts';
@@ -18,7 +17,7 @@ const known = new WeakMap<ReturnType<typeof planOf>, Gains>();
 
 /** They are computed once for each plan. */
 export function gainsOf(review: Review): Gains {
-  return valueAt(known, planOf(review), () => finishAtOnce(gainsInSteps(review)));
+  return known.getOrInsertComputed(planOf(review), () => finishAtOnce(gainsInSteps(review)));
 }
 
 /** Without a repository, clusters with the same amounts are taken to share a manifest, as in the patches. */

@@ -1,6 +1,5 @@
 import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { timesText } from '../../explain/advice/words/wording.ts';
 import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
@@ -272,7 +271,7 @@ const apartRatio = 1.5;
  * @returns the largest need first; empty unless the pods on each size use clearly more than those on the next.
  */
 export function needsByNodeSize(pods: readonly RankedPod[], capacityOf: (pod: Pod) => number | undefined) {
-  const sizes = groupBy(pods, ({ pod }) => String(Math.round((capacityOf(pod) ?? 0) / 2 ** 30)));
+  const sizes = Map.groupBy(pods, ({ pod }) => String(Math.round((capacityOf(pod) ?? 0) / 2 ** 30)));
   const needs = [...sizes].map(([size, podsOfSize]) => {
     const peaks = podsOfSize.map(({ peak }) => peak.usageBytes ?? Number.NaN);
     return {

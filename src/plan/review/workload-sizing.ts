@@ -1,4 +1,3 @@
-import { extend } from '../../base/foundation/objects.ts';
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
@@ -174,7 +173,8 @@ export function sizeWorkload(
     : split;
   const { requestBytes: recommendedRequestBytes, abstention } = recommendation;
   const qosBefore = pods[0]?.pod.qosClass ?? summary.lastQosClass;
-  return extend(summary, {
+  return {
+    ...summary,
     pods,
     spec,
     isBurstable,
@@ -206,7 +206,7 @@ export function sizeWorkload(
           },
     hours: history.hours,
     revisions: history.revisions,
-  });
+  };
 }
 
 const requestOf = (spec: PodSpec | undefined): number =>

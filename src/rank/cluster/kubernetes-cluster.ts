@@ -1,5 +1,4 @@
 import type { WorkloadLabels } from '../../base/config/workload-labels.ts';
-import { valueAt } from '../../base/foundation/maps.ts';
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
@@ -68,16 +67,16 @@ export function buildKubernetesCluster(
     const { node, phase, startedAtMs } = object;
     if (phase === 'Succeeded' || phase === 'Failed') continue;
     if (node === undefined) {
-      valueAt(leftOut, 'not scheduled', () => []).push(name);
+      leftOut.getOrInsertComputed('not scheduled', () => []).push(name);
       continue;
     }
     const summary = summaries.get(node);
     const stats = summary && statsOf(object, summary);
-    if (summary === undefined) valueAt(leftOut, 'on nodes without stats', () => []).push(name);
+    if (summary === undefined) leftOut.getOrInsertComputed('on nodes without stats', () => []).push(name);
     else if (stats === undefined) {
       const takenAtMs = summary.node.memory?.time;
       if (startedAtMs !== undefined && takenAtMs !== undefined && startedAtMs > takenAtMs) {
-        valueAt(leftOut, 'started after the stats were taken', () => []).push(name);
+        leftOut.getOrInsertComputed('started after the stats were taken', () => []).push(name);
         continue;
       }
       if (phase !== 'Pending') unmentioned.push(name);
@@ -90,7 +89,7 @@ export function buildKubernetesCluster(
       rules: rules.get(node) ?? rulesOfKubelet(undefined),
       priorities,
     });
-    valueAt(resources, node, () => []).push({ pod, object, stats });
+    resources.getOrInsertComputed(node, () => []).push({ pod, object, stats });
   }
   for (const onNode of resources.values()) onNode.sort((a, b) => comparePods(a.pod, b.pod));
   const nodes = new Map(objects.nodes.map((node) => [node.name, node]));

@@ -1,6 +1,5 @@
 /** Finds the controllers whose earlier pods requested another amount of memory than their workload does today. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { joinKey } from '../cluster/names/keys.ts';
@@ -128,7 +127,7 @@ export function changedRequests(
   const earlier = changed.flatMap(partsOf).filter(({ lastHour }) => lastHour >= window.first);
   if (earlier.length === 0) return undefined;
   const unevenBytes = unevenRequests(running, workload, window);
-  const byCreator = groupBy(earlier, creatorKeyOf);
+  const byCreator = Map.groupBy(earlier, creatorKeyOf);
   const successorKey = creatorKeyOf(current[0] as Template);
   return Array.from(byCreator, ([key, templates]) => ({
     key,

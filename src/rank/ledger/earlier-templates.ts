@@ -1,6 +1,5 @@
 /** Templates that are kept outside the ledger, with rows that are only as long as their hours. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourAt } from '../../base/foundation/time.ts';
 import type { WorkloadRef } from '../cluster/pods/pod.ts';
 import type { KillStep } from '../inputs/incidents/kill-series.ts';
@@ -25,11 +24,11 @@ export interface EarlierTemplate extends Template {
 
 /** Copies the hours of a period. Templates with equal specs become one, which has the higher value of each hour. */
 export function joinTemplates(all: readonly EarlierTemplate[], period: HourRange): EarlierTemplate[] {
-  return [...groupBy(all, ({ spec }) => templateKey(spec)).values()].map((parts) => {
+  return [...Map.groupBy(all, ({ spec }) => templateKey(spec)).values()].map((parts) => {
     const { spec, owner } =
       parts.findLast((one) => one.owner.kind !== 'ReplicaSet') ?? (parts[0] as EarlierTemplate);
     const joinRows = (field: 'containerPeaks' | 'columns'): Map<string, HourRow> => {
-      const named = groupBy(
+      const named = Map.groupBy(
         parts.flatMap((part) => [...part[field]]),
         ([name]) => name,
       );

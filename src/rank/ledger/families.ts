@@ -13,7 +13,6 @@
  * A family takes its team from its last runs. The review lists it in place of its current runs.
  */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { formatQuantity, quantityOfBytes } from '../../base/foundation/quantity.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { looksGenerated } from '../cluster/names/generated-name.ts';
@@ -113,14 +112,15 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
   const candidates = new Map<string, { key: WorkloadKey; members: OwnerTemplates[] }>();
   for (const member of owners.values()) {
     const key = possibleFamilyOf(member.owner);
-    if (key) valueAt(candidates, workloadKeyText(key), () => ({ key, members: [] })).members.push(member);
+    if (key)
+      candidates.getOrInsertComputed(workloadKeyText(key), () => ({ key, members: [] })).members.push(member);
   }
   const rows = createRowPool(hoursKept);
   const byMember = new Map<string, Family>();
   const withOneSize = new Map<string, Family>();
   const mergeRuns = (runs: readonly OwnerTemplates[]): MergedTemplate[] => {
     const templates = runs.flatMap((run) => run.templates);
-    return [...groupBy(templates, amountsText).values()].map((parts) => merge(parts, rows));
+    return [...Map.groupBy(templates, amountsText).values()].map((parts) => merge(parts, rows));
   };
   const jobOwners = [...owners.values()].filter(ownsJobs);
   for (const { owner, templates } of jobOwners) {
@@ -153,7 +153,7 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
   }
   for (const one of jobOwners) {
     if (!lastingKinds.has(one.owner.kind) && hasStartedAgain(one))
-      valueAt(byMember, workloadKeyText(one.owner), () => ({ key: one.owner, templates: [] }));
+      byMember.getOrInsertComputed(workloadKeyText(one.owner), () => ({ key: one.owner, templates: [] }));
   }
   return {
     families: [...new Set(byMember.values())],
@@ -201,7 +201,7 @@ function merge(parts: readonly Template[], rows: RowPool): MergedTemplate {
     };
     if (part.podPeaks !== undefined) add(part.podPeaks, podPeaks);
     for (const field of ['containerPeaks', 'columns'] as const)
-      for (const [name, row] of part[field]) add(row, valueAt(merged[field], name, rows.take));
+      for (const [name, row] of part[field]) add(row, merged[field].getOrInsertComputed(name, rows.take));
   }
   merged.lastHour = endOf([merged]);
   for (const { lastSeen } of parts) if (lastSeen) noteLastNode(merged, lastSeen.node, lastSeen.hour);

@@ -1,5 +1,4 @@
 /** Which hours of the ledger have data, and which differ from the store. */
-import { valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import type { HourlyTotal, TotalName } from '../inputs/incidents/hour-totals.ts';
 import { peakAt } from './hour-rows.ts';
@@ -68,7 +67,7 @@ export type MeasuredHours = (cluster: string | undefined, hour: number) => boole
 export function measuredHours({ templates }: Ledger): MeasuredHours {
   const known = new Map<string, boolean>();
   return (cluster, hour) =>
-    valueAt(known, `${hour} ${cluster}`, () =>
+    known.getOrInsertComputed(`${hour} ${cluster}`, () =>
       [...templates.values()].some(
         ({ spec, podPeaks }) => spec.cluster === cluster && podPeaks && peakAt(podPeaks, hour) >= 0,
       ),

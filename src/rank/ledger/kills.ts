@@ -1,6 +1,5 @@
 /** Derives OOM kills from the steps that scrapes show, each kill once. Both sizing and history use this count. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
 import { joinKey } from '../cluster/names/keys.ts';
@@ -31,7 +30,7 @@ const oldestFirst = (a: KillStep, b: KillStep): number =>
 
 /** One step for each kill, oldest first. */
 export function killsIn(steps: readonly KillStep[]): KillStep[] {
-  const byContainer = groupBy(steps.toSorted(oldestFirst), keyOfContainer);
+  const byContainer = Map.groupBy(steps.toSorted(oldestFirst), keyOfContainer);
   return singleKills([...byContainer.values()].flatMap(killsOfContainer).sort(oldestFirst));
 }
 
@@ -80,7 +79,7 @@ export function recordKills(
 ): void {
   const isKept = (step: KillStep): boolean =>
     step.atMs <= afterMs || step.atMs > untilMs || !isReplaced(step);
-  const added = groupBy(found, keyOfContainer);
+  const added = Map.groupBy(found, keyOfContainer);
   for (const key of new Set([...ledger.killed.keys(), ...added.keys()])) {
     const { steps = [] } = ledger.killed.get(key) ?? {};
     if (added.has(key) || !steps.every(isKept))
@@ -185,7 +184,7 @@ export function killsByTemplate(
     for (const kill of kills) {
       if (kill.atMs <= afterMs) continue;
       const life = lifeOfKill(named, kill);
-      valueAt(byTemplate, life && templateAt(life, hourAt(kill.atMs - 1)), noKills).push(kill);
+      byTemplate.getOrInsertComputed(life && templateAt(life, hourAt(kill.atMs - 1)), noKills).push(kill);
     }
   }
   for (const kills of byTemplate.values()) kills.sort(oldestFirst);

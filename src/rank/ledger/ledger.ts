@@ -5,7 +5,6 @@
  * A template is one version of a workload's pods, with their containers, requests and limits. A life is the lifetime of one pod.
  */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { type HourRange, hourAt, hourMs } from '../../base/foundation/time.ts';
 import type { KillEvidence } from '../../base/kubelet/kill-cause.ts';
 import type { OwnedPod, WorkloadRef } from '../cluster/pods/pod.ts';
@@ -222,7 +221,7 @@ export function templateKey(spec: TemplateSpec): string {
 
 /** Notes that a template had pods in these hours, and adds it if it is new. */
 export function noteTemplate(ledger: Ledger, spec: TemplateSpec, { first, last }: HourRange): Template {
-  const template = valueAt(ledger.templates, templateKey(spec), () => ({
+  const template = ledger.templates.getOrInsertComputed(templateKey(spec), () => ({
     // A list from `filter` has spare capacity for 16 more entries. Its copy has none, which saves memory.
     spec: { ...spec, containers: spec.containers.slice() },
     firstHour: first,
@@ -241,7 +240,7 @@ export function noteTemplate(ledger: Ledger, spec: TemplateSpec, { first, last }
 
 /** Returns the pods of a name, and adds the name to the ledger if it is new. */
 export function podsNamed(ledger: Ledger, key: string): NamedPods {
-  return valueAt(ledger.pods, key, () => ({
+  return ledger.pods.getOrInsertComputed(key, () => ({
     lives: [],
     peaks: undefined,
     mayReturn: false,

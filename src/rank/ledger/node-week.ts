@@ -1,6 +1,5 @@
 /** The past of nodes. Amounts are stored by node, so pools and days are decided when the ledger is read. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { joinKey } from '../cluster/names/keys.ts';
 import type { NodeLife } from '../cluster/pools/node-supply.ts';
@@ -51,7 +50,7 @@ export function createNodeWeek(): NodeWeek {
 
 /** Adds the node if it is new. */
 function noteNode(week: NodeWeek, key: string, hour: number): KnownNode {
-  const node = valueAt(week.nodes, key, () => ({ id: week.nextId++, seenHour: hour }));
+  const node = week.nodes.getOrInsertComputed(key, () => ({ id: week.nextId++, seenHour: hour }));
   node.seenHour = Math.max(node.seenHour, hour);
   return node;
 }
@@ -98,7 +97,9 @@ export function packHour(week: NodeWeek, hour: number, all: readonly NodeSeries[
   for (const { series, from, id } of inHour) {
     const { column, stepMs, timesMs, values } = series;
     const steps = hourMs / stepMs;
-    const slots = valueAt(columns, column, () => new Float32Array(ids.length * steps).fill(Number.NaN));
+    const slots = columns.getOrInsertComputed(column, () =>
+      new Float32Array(ids.length * steps).fill(Number.NaN),
+    );
     for (let i = from; (timesMs[i] ?? Infinity) <= endMs; i++) {
       const at = (places.get(id) ?? 0) * steps + Math.ceil(((timesMs[i] as number) - startMs) / stepMs) - 1;
       if (!((slots[at] as number) >= (values[i] as number))) slots[at] = values[i] as number;

@@ -3,7 +3,6 @@
  * so the highest among a workload's templates is the workload's own. Most numbers are 1, which is not stored.
  */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { joinKey, podKey } from '../cluster/names/keys.ts';
@@ -41,7 +40,7 @@ function groupsOf({ groups }: PodTally, template: Template): readonly Group[] {
   const creator = { cluster: spec.cluster, namespace: spec.namespace, ...spec.creator };
   const family = isService(template) ? undefined : possibleFamilyOf(creator);
   function join(column: ColumnName, key: string): Group {
-    const group = valueAt(groups, joinKey(column, key), () => ({
+    const group = groups.getOrInsertComputed(joinKey(column, key), () => ({
       column,
       templates: new Set<Template>(),
       whole: [],
@@ -67,7 +66,7 @@ const podsAtOnce = 2_000;
 
 /** Adds the pods of one part. Their peaks must be recorded first. */
 export function* tallyPods({ pods }: Ledger, tally: PodTally, answers: CountAnswers): Steps<void> {
-  const instantsOf = groupBy(answers.instants, (series) => podKey(series, answers.instantKeys) ?? '');
+  const instantsOf = Map.groupBy(answers.instants, (series) => podKey(series, answers.instantKeys) ?? '');
   const known = new Map<Template, readonly Group[]>();
   for (const [index, series] of answers.podPeaks.entries()) {
     if (index % podsAtOnce === 0) yield;
@@ -83,7 +82,7 @@ export function* tallyPods({ pods }: Ledger, tally: PodTally, answers: CountAnsw
       const [at, bits] = [hour - tally.hours.first, bitsByHour.get(hour)];
       // A pod without an answer ran for the whole hour, unless it came and went between two instants.
       const isWhole = bits === undefined && ((life.lastMeasuredHour ?? 0) > hour || answers.running.has(key));
-      for (const group of valueAt(known, template, () => groupsOf(tally, template))) {
+      for (const group of known.getOrInsertComputed(template, () => groupsOf(tally, template))) {
         if (isWhole) group.whole[at] = (group.whole[at] ?? 0) + 1;
         if (bits) group.atInstants[at] = withBits(group.atInstants[at], bits);
       }
@@ -105,7 +104,7 @@ export function recordPodCounts({ rows }: Ledger, { hours, groups }: PodTally): 
       for (const template of pods > 1 ? templates : []) {
         if (!template.podPeaks || Number.isNaN(peakAt(template.podPeaks, hour))) continue;
         template.writes++;
-        raise(valueAt(template.columns, column, rows.take), hour, pods);
+        raise(template.columns.getOrInsertComputed(column, rows.take), hour, pods);
       }
     }
   }

@@ -4,7 +4,6 @@
  * A node belongs to the pool that it had last, but a taint from its last two hours doesn't count.
  */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { joinKey } from '../cluster/names/keys.ts';
@@ -100,8 +99,8 @@ export function* poolWeekOf(
   const members = new Map<number | undefined, Member>();
   for (const [{ cluster = '', name, traits }, poolName] of poolsOfLives(lives)) {
     const key = joinKey(cluster, name);
-    const ofCluster = valueAt(pools, cluster, () => new Map<string, PastPool>());
-    const pool = valueAt(ofCluster, poolName, () => ({
+    const ofCluster = pools.getOrInsertComputed(cluster, () => new Map<string, PastPool>());
+    const pool = ofCluster.getOrInsertComputed(poolName, () => ({
       taints: taintText(traits?.taints),
       scales: pastNodesOf({ cluster, name })?.comeAndGo === true,
       moments: new Map(),
@@ -160,7 +159,7 @@ function addMoment(values: NodeHour, members: readonly (Member | undefined)[], t
     const member = members[place];
     const bytes = allocatableOf(place);
     if (member === undefined || !(bytes > 0)) continue;
-    const sum = valueAt(member.pool.moments, timeMs, emptyMoment);
+    const sum = member.pool.moments.getOrInsertComputed(timeMs, emptyMoment);
     sum.nodes++;
     sum.allocatableBytes += bytes;
     if (withRequests.has(member.cluster)) {

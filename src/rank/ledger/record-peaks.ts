@@ -6,7 +6,6 @@
  * two lives share an hour, each one's part of that hour is queried separately. Such a part is called a slice.
  */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourAt, hourMs } from '../../base/foundation/time.ts';
 import { clusterOf, joinKey, podKey } from '../cluster/names/keys.ts';
@@ -169,7 +168,9 @@ function recordSlice(ledger: Ledger, { slice, samples, podBytes }: SlicePeaks, k
 
 /** If no slice of an hour has samples, as in downsampled data, each of its pods gets the peak of the whole hour. */
 function sharedSlicesByName(slices: readonly SlicePeaks[]): ReadonlyMap<string, readonly SlicePeaks[]> {
-  return groupBy(slices, ({ slice, samples }) => (slice.isShared && samples.length > 0 ? slice.name : ''));
+  return Map.groupBy(slices, ({ slice, samples }) =>
+    slice.isShared && samples.length > 0 ? slice.name : '',
+  );
 }
 
 /** Only a name whose pod may still run, or may come back, needs peaks of its own. The others only count for their templates. */
@@ -233,7 +234,7 @@ function raiseTemplate(
   template.writes++;
   template.lastHour = Math.max(template.lastHour, hour);
   if (container !== undefined) {
-    raise(valueAt(template.containerPeaks, container, rows.take), hour, bytes);
+    raise(template.containerPeaks.getOrInsertComputed(container, rows.take), hour, bytes);
     return;
   }
   template.podPeaks ??= rows.take();
@@ -252,7 +253,11 @@ function raiseAges(rows: Ledger['rows'], life: Life, measuredHour: number): void
     const template = templateAt(life, hour);
     if (template === undefined) return;
     template.writes++;
-    raise(valueAt(template.columns, 'age' satisfies ColumnName, rows.take), hour, hour - firstHourOf(life));
+    raise(
+      template.columns.getOrInsertComputed('age' satisfies ColumnName, rows.take),
+      hour,
+      hour - firstHourOf(life),
+    );
   }
 }
 
@@ -270,7 +275,7 @@ export function recordColumn({ pods, rows }: Ledger, { name, keys, series }: Col
         const template = templateAt(life, hour);
         if (template === undefined) continue;
         template.writes++;
-        raise(valueAt(template.columns, name, rows.take), hour, one.values[i] ?? Number.NaN);
+        raise(template.columns.getOrInsertComputed(name, rows.take), hour, one.values[i] ?? Number.NaN);
       }
     }
   }
@@ -290,7 +295,7 @@ export function shortRuns({ pods }: Ledger, { keys, podPeaks }: PeakAnswers): st
     const [life] = named === undefined ? [] : livesIn(named, hour);
     const template =
       life && hour - firstHourOf(life) < 2 && series.hours.length <= 2 && templateAt(life, hour);
-    if (template && !isService(template)) valueAt(byTemplate, template, () => []).push(series);
+    if (template && !isService(template)) byTemplate.getOrInsertComputed(template, () => []).push(series);
   }
   return [...byTemplate.values()]
     .flatMap((templateRuns) =>

@@ -1,6 +1,5 @@
 /** Turns the series of kube-state-metrics into lives and templates. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
@@ -78,15 +77,15 @@ const podsAtOnce = 1_000;
 export function* recordSpecs(ledger: Ledger, answers: SpecAnswers): Steps<void> {
   const { keys, hours, specs, lowered } = answers;
   const nextHour = [hours.last + 1];
-  const loweredByPod = groupBy(
+  const loweredByPod = Map.groupBy(
     (lowered ?? []).map(({ labels, value }) => ({ labels, hours: nextHour, values: [value] })),
     (series) => podKey(series, keys) ?? '',
   );
   let count = 0;
-  for (const [key, ofName] of groupBy(specs, (series) => podKey(series, keys) ?? '')) {
+  for (const [key, ofName] of Map.groupBy(specs, (series) => podKey(series, keys) ?? '')) {
     if (count++ % podsAtOnce === 0) yield;
     const pods = ofName.filter(({ labels }) => labels.spec_part === 'pod');
-    for (const [uid, infos] of groupBy(key === '' ? [] : pods, ({ labels }) => labels[keys.uid] ?? '')) {
+    for (const [uid, infos] of Map.groupBy(key === '' ? [] : pods, ({ labels }) => labels[keys.uid] ?? '')) {
       const named = podsNamed(ledger, key);
       const life = lifeOf(named, uid || undefined);
       const isOwn = ({ labels }: Labelled): boolean => uid === '' || (labels[keys.uid] ?? uid) === uid;
@@ -116,7 +115,7 @@ function recordLife(
     (hour > hours.last ? specSeries : infos).some((series) => series.hours.includes(hour));
   // The overhead belongs to the whole pod, so its `container` label is ignored. That may be a target label that names the
   // exporter's container.
-  const parts = groupBy(specSeries, ({ labels }) =>
+  const parts = Map.groupBy(specSeries, ({ labels }) =>
     labels.spec_part === 'overhead' ? 'overhead ' : `${labels.spec_part} ${labels[keys.container] ?? ''}`,
   );
   const isSteady = life.uid !== undefined && parts.size === specSeries.length && specSeries.every(isConstant);
@@ -146,7 +145,7 @@ function recordLife(
   life.lastHour = Math.max(life.lastHour, lastHour);
   for (const { labels } of infos) {
     const node = labels[keys.node];
-    life.node ??= node && valueAt(ledger.nodeNames, node, () => node);
+    life.node ??= node && ledger.nodeNames.getOrInsertComputed(node, () => node);
     if (life.node !== node) life.node = '';
   }
   const template = read.at(-1)?.template;

@@ -1,6 +1,5 @@
 /** Moves the facts of a ledger to other names of clusters. If two names become one, the higher value of each hour counts. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { joinKey } from '../cluster/names/keys.ts';
 import type { KillStep } from '../inputs/incidents/kill-series.ts';
@@ -41,7 +40,7 @@ export function* renameClusters(ledger: Ledger, newName: NewName): Steps<void> {
   for (const [i, [key, named]] of takeAll(ledger.pods).entries()) {
     if (i % entriesAtOnce === 0) yield;
     for (const life of named.lives) {
-      life.specs = valueAt(movedSpecs, life.specs, () =>
+      life.specs = movedSpecs.getOrInsertComputed(life.specs, () =>
         life.specs.map(({ fromHour, template }) => ({ fromHour, template: moved.get(template) ?? template })),
       );
     }
@@ -119,7 +118,7 @@ function moveKills(ledger: Ledger, newName: NewName): void {
   for (const given of killStepsOf(ledger)) {
     const name = given.cluster ?? '';
     const step = { ...given, cluster: newName(name) };
-    const same = valueAt(kept, joinKey(keyOfKilled(step), step.container, step.sign), () => []);
+    const same = kept.getOrInsertComputed(joinKey(keyOfKilled(step), step.container, step.sign), () => []);
     if (!same.some((one) => one.name !== name && Math.abs(one.step.atMs - step.atMs) <= scrapesApartMs))
       same.push({ step, name });
   }
@@ -131,7 +130,7 @@ function moveKills(ledger: Ledger, newName: NewName): void {
 function moveNodes(week: NodeWeek, newKey: (key: string) => string, newName: NewName): void {
   const joinedIds = new Map<number, number>();
   for (const [key, { id, seenHour, life }] of takeAll(week.nodes)) {
-    const node = valueAt(week.nodes, newKey(key), () => ({ id, seenHour }));
+    const node = week.nodes.getOrInsertComputed(newKey(key), () => ({ id, seenHour }));
     node.seenHour = Math.max(node.seenHour, seenHour);
     if (node.id !== id) joinedIds.set(id, node.id);
     if (life) recordLife(week, { ...life, cluster: newName(life.cluster ?? '') });

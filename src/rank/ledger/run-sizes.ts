@@ -2,7 +2,6 @@
  * Groups runs that share a name by size, because small and large tasks that alternate must each be judged by their own request. A
  * request that replaced another counts as the same size, so that a raise ends the alert and keeps the history.
  */
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 
 export interface SizedRun {
@@ -26,7 +25,7 @@ interface Period<Run> extends RunSize<Run> {
 /** Returns the smallest size first. A run with an unknown request counts only if there is a single size. */
 export function sizesOfRuns<Run extends SizedRun>(runs: readonly Run[]): readonly RunSize<Run>[] {
   const known = runs.filter(({ requestBytes }) => requestBytes !== undefined);
-  const byRequest = groupBy(
+  const byRequest = Map.groupBy(
     sortBy(known, ({ firstHour }) => firstHour),
     ({ requestBytes }) => String(requestBytes),
   );

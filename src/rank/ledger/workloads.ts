@@ -1,6 +1,5 @@
 /** Which templates make up a workload. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { lastingKinds, rolesOfSiblings } from '../cluster/names/role.ts';
 import type { Pod, WorkloadKey } from '../cluster/pods/pod.ts';
@@ -38,7 +37,9 @@ export function indexWorkloads(ledger: Ledger, window: HourRange): WorkloadIndex
   const byOwner = new Map<string, { owner: WorkloadKey; templates: Template[] }>();
   for (const template of ledger.templates.values()) {
     const owner = ownerOf(template);
-    valueAt(byOwner, workloadKeyText(owner), () => ({ owner, templates: [] })).templates.push(template);
+    byOwner
+      .getOrInsertComputed(workloadKeyText(owner), () => ({ owner, templates: [] }))
+      .templates.push(template);
   }
   const ownedBy = (key: string): Template[] => byOwner.get(key)?.templates ?? [];
   const { families, familyOf } = findFamilies(byOwner, ledger.rows.hoursKept);

@@ -1,6 +1,5 @@
 import type { DiskThreshold } from '../../base/config/disk-settings.ts';
 import type { Config } from '../../base/config/options.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import type { KubeletThresholds } from '../../base/kubernetes/kubelet-thresholds.ts';
 import type { Cluster } from '../cluster/nodes/cluster.ts';
@@ -99,9 +98,9 @@ function* rankNodes(
       ? node.pods.map((pod) => (pod.hasTwoValues ? undefined : history.ofPod(pod)))
       : undefined;
     const known = kubelet.diskAndPids === undefined ? givenDiskLimits(node, diskThresholds) : kubelet;
-    const limits = extend(kubelet, diskAndPidLimitsOf(node, known));
+    const limits = { ...kubelet, ...diskAndPidLimitsOf(node, known) };
     const pastNodes = history.pastNodesOf?.(node);
-    ranked.push(rankNode(pastNodes ? extend(node, { pastNodes }) : node, peaks, limits));
+    ranked.push(rankNode(pastNodes ? { ...node, pastNodes } : node, peaks, limits));
   }
   return ranked;
 }

@@ -1,7 +1,5 @@
 /** Stores the scheduler's facts in a snapshot as plain data, so that later code can read them without querying the source. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import {
   type Amounts,
   type KeptAmounts,
@@ -18,13 +16,11 @@ export function withScheduling(snapshot: Snapshot, facts: SchedulingFacts): Snap
   // Replicas may share one object, which keeps a large snapshot small.
   const shared = new Map<PodScheduling, KeptPodScheduling>();
   const keep = (known: PodScheduling): KeptPodScheduling =>
-    valueAt(shared, known, () => ({ ...known, requests: toKept(known.requests) }));
+    shared.getOrInsertComputed(known, () => ({ ...known, requests: toKept(known.requests) }));
   const nodes = snapshot.nodes.map((ranked): RankedNode => {
     const { allocatable, listsAllResources = false, labels } = facts.ofNode(ranked.node);
     const pods = ranked.pods.map(({ pod }) => keep(facts.ofPod(pod)));
-    return extend(ranked, {
-      scheduling: { allocatable: toKept(allocatable), listsAllResources, labels, pods },
-    });
+    return { ...ranked, scheduling: { allocatable: toKept(allocatable), listsAllResources, labels, pods } };
   });
   return Object.freeze({ ...snapshot, nodes: Object.freeze(nodes) });
 }
@@ -32,7 +28,7 @@ export function withScheduling(snapshot: Snapshot, facts: SchedulingFacts): Snap
 /** Reads the facts that `withScheduling` stored in these nodes. Without those, only the restrictions of nodes are known. */
 export function keptScheduling(nodes: readonly RankedNode[]): SchedulingFacts {
   if (nodes.every(({ scheduling }) => scheduling === undefined)) return restrictionScheduling;
-  const byName = groupBy(nodes, ({ node }) => node.name);
+  const byName = Map.groupBy(nodes, ({ node }) => node.name);
   const find = (cluster: string | undefined, name: string): RankedNode | undefined =>
     byName.get(name)?.find(({ node }) => node.cluster === cluster);
   const shared = new Map<KeptPodScheduling, PodScheduling>();
@@ -49,7 +45,7 @@ export function keptScheduling(nodes: readonly RankedNode[]): SchedulingFacts {
       const node = find(pod.cluster, pod.node);
       const kept = node?.scheduling?.pods[node.pods.findIndex((ranked) => ranked.pod === pod)];
       if (kept === undefined) return restrictionScheduling.ofPod(pod);
-      return valueAt(shared, kept, () => ({ ...kept, requests: fromKept(kept.requests) }));
+      return shared.getOrInsertComputed(kept, () => ({ ...kept, requests: fromKept(kept.requests) }));
     },
   };
 }

@@ -6,7 +6,6 @@
  * pod depends on that assumption, it names both candidates. A pod that causes a spike moves up as it grows.
  */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { add } from '../../base/kubelet/headroom.ts';
 import { soleOomScoreAdj } from '../../base/kubelet/kernel-memory.ts';
 import { type KubeletRules, rulesOfKubelet } from '../../base/kubelet/kubelet-version.ts';
@@ -104,5 +103,5 @@ export function kernelRankLookup(): KernelRankOf {
   const byNode = new Map<RankedNode, ReadonlyMap<Pod, number>>();
   const ranksOn = (node: RankedNode): ReadonlyMap<Pod, number> =>
     new Map(kernelOrder(node).map(({ pod, rank }) => [pod, rank]));
-  return (node, pod) => valueAt(byNode, node, () => ranksOn(node)).get(pod);
+  return (node, pod) => byNode.getOrInsertComputed(node, () => ranksOn(node)).get(pod);
 }

@@ -1,7 +1,5 @@
 /** How close a node came to its memory threshold on each of the last days. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { dayMs } from '../../base/foundation/time.ts';
 import { add, type Headroom, nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
@@ -49,7 +47,7 @@ export function* dailyPeaks(
     const daysAgo = lastDay - Math.ceil(hour / 24);
     if (daysAgo < 0 || daysAgo >= days) continue;
     for (const [field, values] of columns) {
-      const peaks = valueAt(fields, field, () => new Float32Array(starts.size * days).fill(-1));
+      const peaks = fields.getOrInsertComputed(field, () => new Float32Array(starts.size * days).fill(-1));
       for (let i = 0; i < ids.length; i++) {
         const at = (starts.get(ids[i] as number) ?? peaks.length) + daysAgo;
         if ((values[i] as number) > (peaks[at] ?? Infinity)) peaks[at] = values[i] as number;
@@ -74,7 +72,7 @@ export function* dailyPeaks(
 
 export function withDays(ranked: RankedNode, peaks: DailyPeaks, timeMs: number): RankedNode {
   const days = summarizeDays(ranked, peaks(joinKey(ranked.node.cluster, ranked.node.name), timeMs));
-  return days === undefined ? ranked : extend(ranked, { days });
+  return days === undefined ? ranked : { ...ranked, days };
 }
 
 /** @param peaks of each day, today first. Returns undefined if no day has data. */

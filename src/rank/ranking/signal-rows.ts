@@ -1,5 +1,4 @@
 /** Builds the row of each signal of a node, all by the same rules. */
-import { extend } from '../../base/foundation/objects.ts';
 import type { FilesystemLayout } from '../../base/kubelet/disk-usage.ts';
 import { DISK_AND_PID_SIGNALS, SIGNALS } from '../../base/kubelet/threshold.ts';
 import { isRunningOut, trendOf } from './near-eviction.ts';
@@ -26,7 +25,7 @@ export function withSignalRows(ranked: NodeWithoutRows): RankedNode {
     );
     signals[reading.amounts.signal] = rowFrom(reading, sharing, ranked);
   }
-  return extend(ranked, { signals: signals as SignalRows });
+  return { ...ranked, signals: signals as SignalRows };
 }
 
 /** The node ranked for a given layout of its filesystems, instead of the detected one. */

@@ -1,5 +1,4 @@
 import { NotFoundError } from '../../base/foundation/errors.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { hasSignal, isForMemory } from '../../explain/incidents/evictions.ts';
 import { assumedSignalCaveat } from '../../explain/incidents/history-wording.ts';
@@ -112,7 +111,7 @@ type OnNode = Pick<ScrapedEviction, 'cluster' | 'node'>;
 
 function nodeLookup<Item extends OnNode>(items: readonly Item[]): (place: OnNode) => readonly Item[] {
   const keyOf = ({ cluster, node }: OnNode): string => joinKey(cluster, node);
-  const byNode = groupBy(items, keyOf);
+  const byNode = Map.groupBy(items, keyOf);
   return (place) => byNode.get(keyOf(place)) ?? [];
 }
 

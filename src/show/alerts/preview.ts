@@ -1,7 +1,6 @@
 /** What the two ratio alerts would report. It reads the service's gauges and the rules' thresholds. */
 
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { hourMs, parseDurationMs } from '../../base/foundation/time.ts';
 import { teamOf } from '../../rank/cluster/workloads/teams.ts';
@@ -185,7 +184,7 @@ export function previewAlerts(snapshot: Snapshot, settings: RuleSettings, tuning
     }
     return { alerts: sortBy(firing, certainFirst), notAlerted: sortBy(silent, highestFirst) };
   }
-  const byTeam = groupBy(
+  const byTeam = Map.groupBy(
     candidatesOf(snapshot, settings, tuning),
     ({ team }) => team ?? settings.labels.team ?? '',
   );

@@ -3,7 +3,6 @@
  * The chart does the same.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { withLabel } from '../../base/prometheus/promql.ts';
 import { metrics } from '../service/metrics/catalogue.ts';
@@ -74,7 +73,7 @@ export function teamsBySettings(alert: string, teams: readonly Team[]): Team[][]
   const settingsOf = ({ overrides }: Team): string =>
     JSON.stringify(sortBy(Object.entries(overrides[alert] ?? {}), ([name]) => name));
   return [
-    ...groupBy(
+    ...Map.groupBy(
       teams.filter(({ overrides }) => alert in overrides),
       settingsOf,
     ).values(),

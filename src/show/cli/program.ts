@@ -6,13 +6,13 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { type Clock, parseMoment, systemClock } from '../../base/foundation/time.ts';
 import { readWorkloadName } from '../../rank/cluster/names/workload-name.ts';
 import { openShiftLoginCommands, openShiftLoginText } from '../../sources/discovery/openshift.ts';
-import type { CommandContext, PastedStep } from './command-context.ts';
-import { checkNameLengths } from './name-length.ts';
-import { withSwitchValues } from './switches.ts';
+import type { CommandContext, PastedStep } from './options/command-context.ts';
+import { checkNameLengths } from './options/name-length.ts';
+import { withSwitchValues } from './options/switches.ts';
+import { commandNames, similarCommand, withOptionHint } from './options/unknown-command.ts';
 import { noteLines } from './terminal/note-lines.ts';
 import { wrap } from './terminal/table.ts';
 import { layoutOf, processTerminal, type Terminal } from './terminal/terminal.ts';
-import { commandNames, similarCommand, withOptionHint } from './unknown-command.ts';
 
 interface CommandFile {
   /** Adds the options of the command and what it does. */
@@ -230,7 +230,7 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
   });
   program.hook('preAction', async (_program, command) => {
     Object.assign(context, { given: command.opts() });
-    const { commandCompleter } = await import('./command-target.ts');
+    const { commandCompleter } = await import('./options/command-target.ts');
     Object.assign(terminal, { withRunOptions: commandCompleter(command.opts()) });
     const { at } = command.opts<{ at?: string }>();
     if (at === undefined) return;
@@ -241,7 +241,7 @@ Exit codes: 0 done, 1 failed, 2 bad usage.`,
   let hintOnError: string | undefined;
   program.hook('preAction', async (_program, command) => {
     if (!readsSource(command)) return;
-    const { chooseCluster, clusterHint } = await import('./choose-cluster.ts');
+    const { chooseCluster, clusterHint } = await import('./reading/choose-cluster.ts');
     await chooseCluster(command, context);
     hintOnError = clusterHint(command);
   });

@@ -1,7 +1,6 @@
 /** The changes that a review lists first, and a sentence about the others. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { capitalized, count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { hoursText, shortHistoryHours } from '../../explain/advice/words/ratio-wording.ts';
@@ -80,7 +79,7 @@ export function changeGroups(report: Report, { isWhole = false } = {}): readonly
   const changes = mostUrgentFirst(changesOf(report)).filter(
     ({ review }) => !folded.has(review) && !isQuietAddOn(review, report),
   );
-  const groups = groupBy(changes, groupOf);
+  const groups = Map.groupBy(changes, groupOf);
   const held = changes.filter((change) => !['raise', 'lower'].includes(groupOf(change)));
   // The most urgent raise without room always has a row, because its note says what makes room.
   const withoutRoom = held.filter(({ entry }) => entry.lacksRoomIn !== undefined).slice(0, 1);
@@ -144,7 +143,7 @@ function ownerlessPods(report: Report): readonly (readonly WorkloadReview[])[] {
       !review.oomKills &&
       entryOf(review, report)?.status === 'set_elsewhere',
   );
-  return [...groupBy(pods, namespaceOf).values()].filter(({ length }) => length > 1);
+  return [...Map.groupBy(pods, namespaceOf).values()].filter(({ length }) => length > 1);
 }
 
 function namespaceOf({ workload: { cluster, namespace } }: WorkloadReview): string {
@@ -180,7 +179,7 @@ function groupOf({ entry: { status, killFix, changeBytes }, cut }: Change): Grou
 }
 
 function changesOf(report: Report): readonly (Change & ChangeFigures)[] {
-  const evicted = groupBy(ownEvictions(report).filter(isForMemory), (eviction) =>
+  const evicted = Map.groupBy(ownEvictions(report).filter(isForMemory), (eviction) =>
     workloadKeyText(workloadOf(eviction)),
   );
   return report.workloads.flatMap((review) => {

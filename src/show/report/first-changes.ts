@@ -1,6 +1,5 @@
 /** The few findings to act on first. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { isForMemory } from '../../explain/incidents/evictions.ts';
 import type { ScrapedEviction } from '../../explain/incidents/pod-end.ts';
@@ -57,7 +56,7 @@ function clusterSubject({ cluster, filters }: Report): Subject {
 }
 
 function nodeSubjects({ nodes }: Report, evicted: readonly ScrapedEviction[]): readonly Subject[] {
-  const evictedByNode = groupBy(evicted, ({ cluster, node }) => fullName({ cluster, name: node }));
+  const evictedByNode = Map.groupBy(evicted, ({ cluster, node }) => fullName({ cluster, name: node }));
   return nodes.map((node) => ({
     ...noFigures,
     subject: `node ${fullName(node)}`,
@@ -69,7 +68,7 @@ function nodeSubjects({ nodes }: Report, evicted: readonly ScrapedEviction[]): r
 /** Those in most danger come first, which decides between equally urgent findings. */
 function workloadSubjects(report: Report, evicted: readonly ScrapedEviction[]): readonly Subject[] {
   const { workloads, matching = workloads } = report;
-  const evictedByWorkload = groupBy(evicted, (eviction) => nameOf({ workload: workloadOf(eviction) }));
+  const evictedByWorkload = Map.groupBy(evicted, (eviction) => nameOf({ workload: workloadOf(eviction) }));
   return sortBy(sortBy(matching, nameOf), dangerOf, { isDescending: true }).map((workload) => ({
     subject: nameOf(workload),
     findings: findingsOf(workload, report).filter((finding) => needsAction(finding, workload, report)),

@@ -1,6 +1,5 @@
 /** Totals by namespace, or by the value of a team label. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { PlanTotals } from '../../plan/review/plan-totals.ts';
@@ -94,9 +93,9 @@ export function groupTotals(
   const { teamOf, price, workloads, matching = workloads } = report;
   const groupOf = (workload: WorkloadKey): string =>
     teamOf ? (teamOf(workload) ?? '') : fullName({ cluster: workload.cluster, name: workload.namespace });
-  const members = groupBy(matching, ({ workload }) => groupOf(workload));
-  const evicted = groupBy(ownEvictions(report), (one) => groupOf(workloadOf(one)));
-  const killed = groupBy(ownKills(report), ({ workload }) => groupOf(workload));
+  const members = Map.groupBy(matching, ({ workload }) => groupOf(workload));
+  const evicted = Map.groupBy(ownEvictions(report), (one) => groupOf(workloadOf(one)));
+  const killed = Map.groupBy(ownKills(report), ({ workload }) => groupOf(workload));
   const rowOf = (name: string, groups: readonly string[]): GroupTotals => {
     const reviews: readonly WorkloadReview[] = groups.flatMap((group) => members.get(group) ?? []);
     const totals = totalsOf(reviews.map(amountsOf));

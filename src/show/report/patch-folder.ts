@@ -3,7 +3,6 @@
  * namespace of its base, or its lack of one, and fails if the workload is missing. One with a `target` does neither.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { WorkloadPatch } from '../../explain/sizing/workload-patch.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { PatchSections } from './patch.ts';
@@ -23,7 +22,7 @@ export function patchFolder({ head, sections }: PatchSections, running: readonly
     patch ? { notes, patch, path: fileOf(patch) } : [],
   );
   const byHand = sections.flatMap(({ notes, patch }) => (patch ? [] : notes));
-  const byKindAndName = groupBy(
+  const byKindAndName = Map.groupBy(
     [
       ...running.filter(({ namespace }) => namespace === 'default'),
       ...patched.map(({ patch }) => ({ kind: patch.kind, ...patch.metadata })),

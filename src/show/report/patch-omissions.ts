@@ -1,7 +1,6 @@
 /** The comments at the head of a patch file: what is left out, and the risks of the whole set. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { podNames } from '../../explain/advice/planner/trial.ts';
 import { heldCutSentences } from '../../explain/sizing/held-cut.ts';
@@ -96,7 +95,7 @@ function heldNotes(review: ScopedReview, { held, offers }: PatchSet): readonly s
   const higher = held.filter(needsHigherLimit);
   return sentences(
     higher.length > 0 && `Held back by their limits (--raise-limits raises them): ${listOf(higher)}`,
-    ...[...groupBy(offers, ({ flag }) => flag)].map(([flag, flagOffers]) => {
+    ...[...Map.groupBy(offers, ({ flag }) => flag)].map(([flag, flagOffers]) => {
       const bytes = freedWith(flag, review.workloads, review);
       const effect = bytes > 0 ? `${flag} frees ${readableBytes(bytes)}` : `see ${flag}`;
       return `Held back by their limits (${effect}): ${listOf(flagOffers.map(({ change }) => change.review))}`;

@@ -1,7 +1,6 @@
 /** The plan in a report: its headline, and the workloads that need more than a patch. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { busierNote, planStatuses, planStatusIds } from '../../explain/sizing/plan-entry.ts';
@@ -63,7 +62,7 @@ function noteLines(workloads: readonly WorkloadReview[], report: Report): readon
     const entry = entryOf(one, report);
     return sentences(entry?.note, busierNote(entry)).join('; ');
   };
-  const alike = groupBy(workloads, (one) => `${nameInFleet(one)}: ${noteOf(one)}`);
+  const alike = Map.groupBy(workloads, (one) => `${nameInFleet(one)}: ${noteOf(one)}`);
   return [...alike.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const clusters = enumerate([first, ...others].map(({ workload }) => workload.cluster ?? ''));

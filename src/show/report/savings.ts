@@ -1,6 +1,5 @@
 /** Freed memory saves money only while memory, and not CPU or a device, decides the number of nodes. */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { enumerate } from '../../base/foundation/words.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import { percent } from '../../plan/review/findings.ts';
@@ -27,7 +26,7 @@ export function pricedWorkloads(
   report: Report,
   workloads = report.matching ?? report.workloads,
 ): readonly WorkloadReview[] {
-  const nodes = valueAt(deviceNodes, report, () => {
+  const nodes = deviceNodes.getOrInsertComputed(report, () => {
     const keys = (report.capacity ?? []).flatMap(({ cluster, pools }) =>
       pools.flatMap(({ fillsFirst, nodeNames = [] }) =>
         fillsFirst === 'devices' ? nodeNames.map((name) => joinKey(cluster, name)) : [],

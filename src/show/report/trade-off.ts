@@ -1,6 +1,5 @@
 /** What the patches of a team do in a shortage, next to what `protect` says about the same pods. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
@@ -78,7 +77,7 @@ export function* tradeOffInSteps(review: ScopedReview, snapshot: Snapshot): Step
 
 export function tradeOffLines({ protection, patches }: TradeOff): readonly string[] {
   const { summary, evictedBefore, evictedAfter, changes, unprotected } = protection;
-  const others = [...groupBy(unprotected, ({ reason }) => reason)].map(
+  const others = [...Map.groupBy(unprotected, ({ reason }) => reason)].map(
     ([reason, pods]) => `Not protected: ${count(pods.length, 'pod')}. Reason: ${reason}.`,
   );
   const isFutile = changes.length === 0 && evictedBefore > 0;

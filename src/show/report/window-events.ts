@@ -1,6 +1,5 @@
 /** What went wrong in the window: evictions, OOM kills, and nodes at their threshold. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isForMemory } from '../../explain/incidents/evictions.ts';
@@ -83,7 +82,7 @@ export function ownKills({
 }: Report): readonly CountedKills[] {
   const killed = matching.filter(({ oomKills }) => oomKills);
   if (kills === undefined || !isOfNamespaces(filters)) return killsOf(killed);
-  const byOwner = groupBy(killed, ({ workload, family }) =>
+  const byOwner = Map.groupBy(killed, ({ workload, family }) =>
     workloadKeyText(countedOwnerOf(workload, family)),
   );
   return kills
@@ -119,7 +118,7 @@ export function windowEventsOf(report: Report): WindowEvents {
   const unattributed = (report.evictions?.unattributed ?? []).filter(
     ({ cluster, node }) => report.filters === undefined || nodeKeys.has(joinKey(cluster, node)),
   );
-  const byWorkload = groupBy(evicted, (one) => nameOf({ workload: workloadOf(one) }));
+  const byWorkload = Map.groupBy(evicted, (one) => nameOf({ workload: workloadOf(one) }));
   const days = mostFirst(
     nodes.map((one) => ({ name: fullName(one.node), count: one.days?.daysAtThreshold ?? 0 })),
   );

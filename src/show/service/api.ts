@@ -2,7 +2,6 @@ import { parse as parseQuery } from 'node:querystring';
 import type { z } from 'zod';
 import { nullForUnknown } from '../../base/foundation/json.ts';
 import type { Logger } from '../../base/foundation/logger.ts';
-import { valueAt } from '../../base/foundation/maps.ts';
 import { finishInTurns } from '../../base/foundation/steps.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { nodeListSteps } from '../answers/nodes/nodes.ts';
@@ -102,7 +101,7 @@ const answersOf = new WeakMap<object, Map<string, ApiAnswer>>();
 
 /** Caches the first answers about the current snapshot by URL, because the web UI sends the same requests for many users. */
 function latestAnswers({ state }: Pick<ApiDeps, 'state'>) {
-  return valueAt(answersOf, state().snapshot ?? {}, () => new Map<string, ApiAnswer>());
+  return answersOf.getOrInsertComputed(state().snapshot ?? {}, () => new Map<string, ApiAnswer>());
 }
 
 function answerOf(status: number, headers: ApiAnswer['headers'], text: string): ApiAnswer {

@@ -1,5 +1,4 @@
 import type { Logger } from '../../base/foundation/logger.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { withoutRepeatedClasses } from '../../rank/cluster/pods/priority.ts';
 import type { InputProblem } from '../../rank/cluster/problems/problem.ts';
 import { noAnswerYet } from '../../rank/inputs/refresh/extras.ts';
@@ -27,7 +26,7 @@ export function createProblemLog(logger: Logger): ProblemLog {
   let open: Problems = new Map();
 
   function logBegun(problems: readonly InputProblem[]): void {
-    for (const [kind, ofKind] of groupBy(problems, (problem) => problem.kind)) {
+    for (const [kind, ofKind] of Map.groupBy(problems, (problem) => problem.kind)) {
       for (const { cluster, subject, message, remedy } of ofKind.slice(0, maxLinesPerKind)) {
         logger.warn({ problem: kind, cluster, subject, remedy }, message);
       }
@@ -37,7 +36,7 @@ export function createProblemLog(logger: Logger): ProblemLog {
   }
 
   function logEnded(problems: readonly InputProblem[]): void {
-    for (const [kind, ofKind] of groupBy(problems, (problem) => problem.kind)) {
+    for (const [kind, ofKind] of Map.groupBy(problems, (problem) => problem.kind)) {
       for (const { cluster, subject } of ofKind.slice(0, maxLinesPerKind)) {
         logger.info({ problem: kind, cluster, subject }, 'the problem has ended');
       }

@@ -2,7 +2,6 @@
 
 import { targetLabel, usualClusterLabels } from '../../base/config/cluster-selector.ts';
 import { EvictrankError } from '../../base/foundation/errors.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { count, enumerate } from '../../base/foundation/words.ts';
 import type { ClusterIdentity, KnownPod } from '../../base/kubernetes/cluster-identity.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
@@ -54,7 +53,9 @@ export async function findOwnSeries(identity: ClusterIdentity, question: Questio
   const clusterLabels = [...new Set([keys.cluster ?? 'cluster', ...usualClusterLabels])];
   const namesakes = await askNamesakes(identity.pods, question);
   // Without UIDs, a pod of another cluster may match by chance.
-  const clusters = groupBy(namesakes.own, ({ labels }) => clusterLabels.map((name) => labels[name]).join());
+  const clusters = Map.groupBy(namesakes.own, ({ labels }) =>
+    clusterLabels.map((name) => labels[name]).join(),
+  );
   const [clusterSamples] = [...clusters.values()].sort((a, b) => b.length - a.length);
   if (clusterSamples === undefined) throw await whyMissing(question);
 
@@ -193,7 +194,9 @@ async function askSharedLabels(
     ownName.every(([name, value]) => (labels[name] ?? value) === value);
   for (const metric of usageMetrics) {
     const usage = await askSamples('discovery_usage', countBy(by, series(scope, metric, names)), question);
-    const ofPods = [...groupBy(usage.filter(mayBeOwn), ({ labels }) => labels[cadvisor.pod] ?? '').values()];
+    const ofPods = [
+      ...Map.groupBy(usage.filter(mayBeOwn), ({ labels }) => labels[cadvisor.pod] ?? '').values(),
+    ];
     if (ofPods.length > 0)
       return common.filter((label) => ofPods.every((samples) => samples.some(has(label))));
   }

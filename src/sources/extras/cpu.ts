@@ -1,7 +1,6 @@
 /** Adds CPU and devices to a snapshot, for the count of spare nodes. */
 
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { valueAt } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { nodesWithCpu, schedulingWithCpu } from '../../rank/cluster/join/scheduling-series.ts';
 import {
@@ -82,7 +81,7 @@ function* largestRequests({ nodes }: Snapshot, facts: SchedulingFacts): Steps<Wo
     } else if (hasDevices(largest) || cpuOf(known) > cpuOf(largest))
       workloads.set(
         key,
-        valueAt(byAmount, cpuOf(known), () => known),
+        byAmount.getOrInsertComputed(cpuOf(known), () => known),
       );
   }
   return workloads;

@@ -1,6 +1,5 @@
 /** The extras that read the weeks before the window. A lower request and an offer of nodes each wait for theirs. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { needsEarlierWeeks, withLookBack } from '../../plan/review/earlier-evidence.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -76,7 +75,7 @@ export const lookBack: SnapshotExtra<
 };
 
 function podLookup(nodes: Snapshot['nodes']): (workload: WorkloadKey) => readonly Pod[] {
-  const pods = groupBy(
+  const pods = Map.groupBy(
     nodes.flatMap((node) => node.pods.map(({ pod }) => pod)),
     ownerTextLookup(),
   );
@@ -91,7 +90,7 @@ function mayOfferNodes({ nodes, poolWeek: week }: Snapshot): boolean {
       ? []
       : joinKey(cluster, pool);
   });
-  return [...groupBy(fixed, (pool) => pool).values()].some(({ length }) => length > 2);
+  return [...Map.groupBy(fixed, (pool) => pool).values()].some(({ length }) => length > 2);
 }
 
 export const poolLookBack: SnapshotExtra<

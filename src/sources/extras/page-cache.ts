@@ -3,7 +3,6 @@
  * history. So one query finds the pods that have much cache now, and only the hour of their workload's peak is read.
  */
 
-import { extend } from '../../base/foundation/objects.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import { joinKey, podKey } from '../../rank/cluster/names/keys.ts';
@@ -95,7 +94,7 @@ function withCache<Summary extends WorkloadSummary>(summary: Summary, caches: Ca
   if (known === undefined) return summary;
   const { cacheBytes, mayBeCache } = known;
   if (excess && cacheBytes && explainsExcess(cacheBytes, summary))
-    return { ...summary, excess: extend(excess, { isMostlyCache: true }) };
+    return { ...summary, excess: { ...excess, isMostlyCache: true } };
   if (limitPeak === undefined || !known.isNearLimit) return summary;
   const isCache = cacheBytes === undefined ? mayBeCache : cacheBytes >= limitPeak.peakBytes * minCacheShare;
   return isCache ? summary : { ...summary, isNearLimit: true };

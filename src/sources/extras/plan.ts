@@ -1,8 +1,6 @@
 /** Adds the plan of changes to a snapshot. Containers come from the ledger, so it needs few queries. */
 
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import type { History } from '../../explain/sizing/history.ts';
 import { largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
@@ -115,7 +113,7 @@ async function clustersWithoutLimits(
   { workloads }: Snapshot,
   question: Question,
 ): Promise<ReadonlySet<string>> {
-  const byCluster = groupBy(workloads, ({ workload }) => workload.cluster ?? '');
+  const byCluster = Map.groupBy(workloads, ({ workload }) => workload.cluster ?? '');
   const doubted = [...byCluster].flatMap(([cluster, clusterWorkloads]) =>
     mayLackLimits(clusterWorkloads) ? [cluster] : [],
   );
@@ -139,12 +137,12 @@ export function servedEntries(made: Plan): ReadonlyMap<string, PlanEntry> {
     const planned = entries.get(workloadKeyText(review.workload));
     if (planned === undefined) continue;
     const limitFlag = heldCutFlag(review, planned, offer);
-    const flagged = limitFlag === undefined ? planned : extend(planned, { limitFlag });
+    const flagged = limitFlag === undefined ? planned : { ...planned, limitFlag };
     const canRaiseLimit = planned.status !== 'unsafe' && !planned.isRefused && canRaiseNearLimit(review);
-    const entry = canRaiseLimit ? extend(flagged, { canRaiseLimit }) : flagged;
+    const entry = canRaiseLimit ? { ...flagged, canRaiseLimit } : flagged;
     const notes = change && entry.patchJson ? [...injectedRaiseNotes(change), ...reachNotes(change)] : [];
     for (const key of keysOf(review))
-      entries.set(key, notes.length > 0 ? extend(entry, { reachNotes: notes }) : entry);
+      entries.set(key, notes.length > 0 ? { ...entry, reachNotes: notes } : entry);
   }
   return entries;
 }

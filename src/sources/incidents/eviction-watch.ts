@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/foundation/maps.ts';
 import { evictedReason } from '../../base/kubelet/eviction-evidence.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { hasSignal } from '../../explain/incidents/evictions.ts';
@@ -91,7 +90,7 @@ export function createEvictionWatch(
     );
     const found = earlier.flatMap((snapshot) => findPods(fresh, snapshot));
     earlier = [];
-    const ended = [...groupBy(found, ({ pod }) => idOf(pod)).values()]
+    const ended = [...Map.groupBy(found, ({ pod }) => idOf(pod)).values()]
       .flatMap((one) => one.slice(0, 1))
       .map((one) => ({
         ...one,

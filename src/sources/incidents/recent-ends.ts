@@ -1,6 +1,5 @@
 /** The evictions and OOM kills that belong in the list of dangers. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { killCause } from '../../base/kubelet/kill-cause.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { withNodeCounts } from '../../explain/dangers/alert-state.ts';
@@ -61,7 +60,7 @@ function workloadKey(kill: ScrapedKill): string {
 
 /** @param kills newest first. */
 function lastOfEach(kills: readonly ScrapedKill[], keyOf: (kill: ScrapedKill) => string): ScrapedKill[] {
-  return [...groupBy(kills, keyOf).values()].flatMap((same) => same.slice(0, 1));
+  return [...Map.groupBy(kills, keyOf).values()].flatMap((same) => same.slice(0, 1));
 }
 
 /** Undefined for a source without the objects of Kubernetes. */

@@ -1,7 +1,6 @@
 /** OOM kills according to Prometheus. */
 
 import pLimit from 'p-limit';
-import { groupBy as groupItems } from '../../base/foundation/maps.ts';
 import { groupBy, oneOf, overRange } from '../../base/prometheus/promql.ts';
 import { killsInSteps, type ScrapedKill } from '../../explain/incidents/kills.ts';
 import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
@@ -51,7 +50,7 @@ export async function findScrapedKills(backend: Backend, search: KillSearch): Pr
     }),
   ]);
   const workloadOf = workloadLookup(owners);
-  const byName = groupItems(pods, (pod) =>
+  const byName = Map.groupBy(pods, (pod) =>
     joinKey(clusterOf(pod, keys), pod.labels[keys.namespace], pod.labels[keys.pod]),
   );
   return kills.map((kill) => {
@@ -80,7 +79,9 @@ export async function examineKills(
   search: KillSearch,
 ): Promise<ScrapedKill[]> {
   const question = questionOf(backend, search);
-  const containers = groupItems(kills, (one) => joinKey(one.cluster, one.namespace, one.name, one.container));
+  const containers = Map.groupBy(kills, (one) =>
+    joinKey(one.cluster, one.namespace, one.name, one.container),
+  );
   const lasts = [...containers.values()].flatMap((containerKills) => containerKills.slice(0, 1));
   const examined = new Set([...new Set([...lasts, ...kills])].slice(0, maxExaminedKills));
   const limit = pLimit(examinedAtOnce);

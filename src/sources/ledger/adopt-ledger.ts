@@ -1,7 +1,6 @@
 /** Decides which of today's clusters gets the hours of each cluster in a ledger that was read under other labels. */
 
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { isContinued, type Renames } from '../../rank/inputs/audit/renamed-clusters.ts';
 import { understateTotals } from '../../rank/ledger/hour-states.ts';
@@ -57,8 +56,8 @@ const lastHourOf = ({ lives, peaks }: NamedPods): number =>
 
 /** For each name in the ledger, the cluster in which most of its last pods run now. No cluster gets two names. */
 export function followPods(ledger: Ledger, pods: readonly Pod[]): ReadonlyMap<string, string> {
-  const running = groupBy(pods, (pod) => keyOfPod({ ...pod, cluster: undefined }));
-  const claims = [...groupBy([...ledger.pods], ([key]) => clusterInKey(key))].flatMap(([name, all]) => {
+  const running = Map.groupBy(pods, (pod) => keyOfPod({ ...pod, cluster: undefined }));
+  const claims = [...Map.groupBy([...ledger.pods], ([key]) => clusterInKey(key))].flatMap(([name, all]) => {
     const lastHour = all.reduce((last, [, named]) => Math.max(last, lastHourOf(named)), 0);
     const last = all.filter(([, named]) => lastHourOf(named) === lastHour);
     const counts = new Map<string, { shared: number }>();
@@ -66,7 +65,8 @@ export function followPods(ledger: Ledger, pods: readonly Pod[]): ReadonlyMap<st
     for (const [key, named] of last) {
       const same = running.get(key.slice(name.length))?.filter((pod) => isSamePod(named, pod)) ?? [];
       continued += Number(same.length > 0);
-      for (const { cluster = '' } of same) valueAt(counts, cluster, () => ({ shared: 0 })).shared++;
+      for (const { cluster = '' } of same)
+        counts.getOrInsertComputed(cluster, () => ({ shared: 0 })).shared++;
     }
     const found = [...counts].filter(([, { shared }]) =>
       isContinued({ pods: last.length, shared, elsewhere: continued - shared }),

@@ -1,6 +1,5 @@
 /** The totals of an hour are sums over all clusters, so they don't show that one of them had no samples. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { inCluster } from '../../rank/inputs/queries/scope.ts';
 import { peakAt } from '../../rank/ledger/hour-rows.ts';
 import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
@@ -15,7 +14,7 @@ export async function checkClusterGaps(reading: LedgerReading, target: ReadTarge
   const { ledger, scope, backlog } = reading;
   const clusters = [...(backlog.clusters ?? [])];
   if (clusters.length < 2) return;
-  const templates = groupBy([...ledger.templates.values()], ({ spec }) => spec.cluster ?? '');
+  const templates = Map.groupBy([...ledger.templates.values()], ({ spec }) => spec.cluster ?? '');
   for (const cluster of clusters.filter(Boolean)) {
     const clusterReading = { ...reading, scope: inCluster(scope, cluster) };
     const empty = hoursIn(completeHours(reading, target)).filter(

@@ -6,7 +6,6 @@
 import { describeError } from '../../base/foundation/errors.ts';
 import { asHeavyWork } from '../../base/foundation/heavy-work.ts';
 import type { Logger } from '../../base/foundation/logger.ts';
-import { valueAt } from '../../base/foundation/maps.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import {
   createTimer,
@@ -110,7 +109,7 @@ function otherStepsOf(
 export function createLane({ tasks, logger, prepare, isHeldBack, onProgress }: LaneSettings): Lane {
   const state: LaneState = { failures: new Map(), seconds: new Map() };
   const timers = new Map<TaskName, Timer>();
-  const timerOf = (name: TaskName): Timer => valueAt(timers, name, () => createTimer(name));
+  const timerOf = (name: TaskName): Timer => timers.getOrInsertComputed(name, () => createTimer(name));
   const listed = Object.entries(tasks) as [TaskName, LedgerTask][];
   const queue = new Map(listed);
   /** Dropped when no step is left, so that the pods of its refresh can be garbage-collected. */

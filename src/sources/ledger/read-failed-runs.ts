@@ -1,6 +1,5 @@
 /** Keeps the window's runs that failed for an unknown reason. Only namespaces with runs are searched, and each hour once. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { oneOf } from '../../base/prometheus/promql.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { askLacksEndReasons } from '../../rank/inputs/incidents/failed-runs.ts';
@@ -25,7 +24,7 @@ export async function readFailedRuns(reading: LedgerReading, target: ReadTarget)
     Math.min(window.last, Math.max(window.first, searchedHours.get(namespace) ?? 0));
   const parts = target.selection.partsFor(minHours).filter(({ isOnlyPeaks }) => !isOnlyPeaks);
   const runs: FailedRun[] = [];
-  for (const [hour, due] of groupBy(namespaces, (namespace) => String(firstHourOf(namespace)))) {
+  for (const [hour, due] of Map.groupBy(namespaces, (namespace) => String(firstHourOf(namespace)))) {
     const question = { ...reading, timeMs, hours: { first: Number(hour), last: window.last } };
     if (!(await askLacksEndReasons(question))) continue;
     for (const part of parts) {

@@ -4,7 +4,6 @@
  *
  * The service reads every sample instead, because it compares its number of pods with the store (check-hours.ts).
  */
-import { groupBy as groupItems } from '../../base/foundation/maps.ts';
 import { groupBy, oneOf, overRange, withLabel } from '../../base/prometheus/promql.ts';
 import { podKey } from '../../rank/cluster/names/keys.ts';
 import { killReasonSeries } from '../../rank/inputs/incidents/kill-queries.ts';
@@ -41,7 +40,7 @@ export function sampledPodLister(podPeaks: Promise<readonly HourlySeries[]>): Po
     const { ksm, cadvisor } = scope.labels;
     const [rows, peaks] = await Promise.all([askEachHour(sampledQuery, question), podPeaks.catch(() => [])]);
     const listed = rows.filter(({ labels }) => !labels.is_killed);
-    const byPod = groupItems(listed, (row) => podKey(row, ksm) ?? '');
+    const byPod = Map.groupBy(listed, (row) => podKey(row, ksm) ?? '');
     const missedIn = (seen: readonly HourlySeries[], keys: LabelKeys): string[] =>
       seen.flatMap((row) => {
         const listedHours = new Set(byPod.get(podKey(row, keys) ?? '')?.flatMap((one) => one.hours));

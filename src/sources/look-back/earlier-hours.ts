@@ -2,7 +2,6 @@
 
 import pLimit from 'p-limit';
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
@@ -73,8 +72,8 @@ export async function readEarlierHours<Sought extends SoughtHours>(
 
 /** The names of one batch end alike, and fit into one query. */
 function batchesOf<Sought extends SoughtHours>(wanted: readonly Sought[]): Sought[][] {
-  return [...groupBy(wanted, ({ end }) => end)].flatMap(([end, alike]) => {
-    const byText = groupBy(alike, ({ namespace, prefix }) => `${namespace}/${prefix}`);
+  return [...Map.groupBy(wanted, ({ end }) => end)].flatMap(([end, alike]) => {
+    const byText = Map.groupBy(alike, ({ namespace, prefix }) => `${namespace}/${prefix}`);
     return chunksOf([...byText.keys()].sort(compareText), fewNamesBytes - end.length).map((texts) =>
       texts.flatMap((text) => byText.get(text) ?? []),
     );
@@ -136,7 +135,7 @@ function templatesByName<Sought extends SoughtHours>(
     const [, namespace, name] = key.split(joinKey('', ''));
     for (const one of namesOf(namespace, name))
       for (const { template } of lives.flatMap(({ specs }) => specs))
-        valueAt(templates, one, () => new Set<Template>()).add(template);
+        templates.getOrInsertComputed(one, () => new Set<Template>()).add(template);
   }
   const kills = killsByTemplate(ledger, -Infinity);
   function detached(template: Template): EarlierTemplate {

@@ -1,7 +1,6 @@
 /** Hands what was found of each workload to the judge of its history, and says where a bound by name is not enough. */
 
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import { closeBytes } from '../../explain/sizing/earlier-weeks.ts';
@@ -125,8 +124,8 @@ function findFormerClusters(past: FoundPast, kept: readonly EarlierTemplate[], t
   const ofStore = past.peaks.filter(({ cluster }) => cluster !== undefined && past.ended.includes(cluster));
   const own = past.peaks.filter(({ cluster }) => cluster === past.summary.workload.cluster);
   const seen = { first: slotOf(past.seenHour), last: slotAt(timeMs) };
-  return [...groupBy([...ofStore, ...ofLedger], ({ cluster = '' }) => cluster)].flatMap(([name, peaks]) =>
-    ranAlongside(peaks, own, seen) ? [] : name,
+  return [...Map.groupBy([...ofStore, ...ofLedger], ({ cluster = '' }) => cluster)].flatMap(
+    ([name, peaks]) => (ranAlongside(peaks, own, seen) ? [] : name),
   );
 }
 

@@ -1,6 +1,5 @@
 /** Searches the earlier weeks for the pods with a workload's names. A complete slot is read only once. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { joiningSameQueries } from '../../base/prometheus/together.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -42,7 +41,7 @@ export async function searchNames(all: readonly Search[], question: SearchQuesti
   const due = [...new Map(byLength.map((one) => [one.peaks, one])).values()].filter(
     ({ peaks, lastSlot }) => peaks.readUntil < lastSlot,
   );
-  const alike = groupBy(due, ({ peaks, lastSlot, of }) => [peaks.readUntil, lastSlot, of].join());
+  const alike = Map.groupBy(due, ({ peaks, lastSlot, of }) => [peaks.readUntil, lastSlot, of].join());
   // The answers about one workload are small, so its usage and its kills share their requests.
   const isOfOne = new Set(due.map(({ namespace, prefix }) => joinKey(namespace, prefix))).size === 1;
   const client = isOfOne ? joiningSameQueries(question.client) : question.client;

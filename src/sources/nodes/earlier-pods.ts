@@ -3,7 +3,6 @@
  * same expression, so each amount is a part of its node's sum. An hour is read again whenever that sum was.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import type { Series } from '../../base/prometheus/client.ts';
 import { oneOf } from '../../base/prometheus/promql.ts';
@@ -62,7 +61,7 @@ export async function readEarlierPods(
   const hoursAtOnce = (maxSteps * stepMs) / hourMs;
   const due = all.filter((change) => dueHours(change).length > 0);
   // Pods are selected by namespace, because an operator may give them any name, and a list of names can be too long for a URL.
-  for (const [namespace, changes] of groupBy(due, ({ creator }) => creator.namespace)) {
+  for (const [namespace, changes] of Map.groupBy(due, ({ creator }) => creator.namespace)) {
     const matcher = oneOf(scope.labels.ksm.namespace, [namespace]);
     const keyOf = creatorLookup(changes, scope.labels.ksm);
     const spans = new Map(changes.map(({ key }) => [key, known.get(key)?.spans ?? []]));
@@ -70,7 +69,7 @@ export async function readEarlierPods(
       const pods = await askHistoryInParts(scope.labels.ksm.pod, (matchers) =>
         askSteps(podRequestsQuery(scope, [matcher, ...matchers]), { ...question, hours, stepMs }),
       );
-      const byCreator = groupBy(pods, keyOf);
+      const byCreator = Map.groupBy(pods, keyOf);
       for (const [key, old] of spans) {
         const found = (byCreator.get(key) ?? []).flatMap((pod) => spansOf(pod, scope.labels.ksm, stepMs));
         spans.set(key, [...outside(old, hours, stepMs), ...found]);
@@ -85,7 +84,9 @@ export async function readEarlierPods(
 
 /** The ledger forgets the owners of Jobs. A CronJob names a Job after the minute of its run, and other owners add a random suffix. */
 function creatorLookup(changes: readonly ChangedRequest[], keys: LabelKeys): (pod: Series) => string {
-  const byName = groupBy(changes, ({ creator }) => joinKey(creator.cluster, creator.namespace, creator.name));
+  const byName = Map.groupBy(changes, ({ creator }) =>
+    joinKey(creator.cluster, creator.namespace, creator.name),
+  );
   return (pod) => {
     const { [keys.pod]: podName = '', [keys.namespace]: namespace = '' } = pod.labels;
     const cluster = clusterOf(pod, keys);

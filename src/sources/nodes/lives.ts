@@ -1,6 +1,5 @@
 /** Reads which nodes existed in which hours, with the labels, roles and taints that name their pools. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
 import {
@@ -46,7 +45,7 @@ async function askLives(question: WeekQuestion, hours: HourRange): Promise<reado
       { ...question, hours: { ...hours, first } },
     );
   const sizes = await ask(allocatableQuery, hours.first);
-  const lives = [...groupBy(sizes, keyOf).values()].map((parts): NodeLife => {
+  const lives = [...Map.groupBy(sizes, keyOf).values()].map((parts): NodeLife => {
     const [lifeHours, labels = {}] = [parts.flatMap((part) => part.hours), parts[0]?.labels];
     return {
       cluster: clusterOf({ labels }, keys),
@@ -64,7 +63,7 @@ async function askLives(question: WeekQuestion, hours: HourRange): Promise<reado
     )
     .reduce((hour, { lastHour }) => Math.min(hour, lastHour), Infinity);
   const labels = poolLabelsOf(scope);
-  const rows = groupBy(
+  const rows = Map.groupBy(
     firstEnd > hours.last
       ? []
       : await ask((narrowed, range) => traitsQuery(narrowed, labels, range), firstEnd - leavingHours),

@@ -3,7 +3,6 @@
  * about such hours would then look like a week in which a raised workload had no pods.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { groupBy as groupQuery } from '../../base/prometheus/promql.ts';
 import { clusterOf } from '../../rank/cluster/names/keys.ts';
@@ -28,7 +27,7 @@ export async function findLostRaises(
   const last = raises.reduce((most, { hours }) => Math.max(most, hours.last), -Infinity);
   const query = groupQuery([keys.cluster], allocatableQuery(question.scope));
   const stored = await askSteps(query, { ...question, hours: { first, last }, stepMs: hourMs });
-  for (const [cluster, ofCluster] of groupBy(raises, ({ creator }) => creator.cluster ?? '')) {
+  for (const [cluster, ofCluster] of Map.groupBy(raises, ({ creator }) => creator.cluster ?? '')) {
     const storedMs = new Set(stored.find((row) => (clusterOf(row, keys) ?? '') === cluster)?.timesMs);
     const lostHours = sampledTimes(week, cluster)
       .filter((atMs) => atMs % hourMs === 0 && atMs >= first * hourMs && !storedMs.has(atMs))

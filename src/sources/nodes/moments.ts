@@ -7,7 +7,6 @@
 
 import pLimit from 'p-limit';
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { type HourRange, hourMs, minuteMs } from '../../base/foundation/time.ts';
 import type { Labels, Series } from '../../base/prometheus/client.ts';
 import { nodeFinder } from '../../rank/cluster/join/nodes.ts';
@@ -200,7 +199,7 @@ async function askNodeNames(
     value: 1,
   }));
   const findNode = nodeFinder({ samples: info, keys: ksm }, { samples: hosts, keys: cadvisor });
-  const byAddress = groupBy(nodes, ({ cluster, key }) => joinKey(cluster, addressOf(key)));
+  const byAddress = Map.groupBy(nodes, ({ cluster, key }) => joinKey(cluster, addressOf(key)));
   return (labels) => {
     const key = findNode({ labels, value: 0 }, cadvisor);
     if (key === undefined) return [];

@@ -1,6 +1,5 @@
 /** Reads the labels, roles, taints and sizes that name the pools of nodes. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
 import type { KnownTraits } from '../../plan/placement/node-pools.ts';
 import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
@@ -31,7 +30,7 @@ export async function readTraits(question: Question): Promise<KnownTraits> {
   const samples = hasPools
     ? stored
     : [...stored, ...(await listedLabels(scope)).filter((one) => known.has(one.labels[keys.node]))];
-  const byNode = groupBy(samples, (sample) => joinKey(clusterOf(sample, keys), sample.labels[keys.node]));
+  const byNode = Map.groupBy(samples, (sample) => joinKey(clusterOf(sample, keys), sample.labels[keys.node]));
   return new Map(
     [...byNode].map(([key, nodeSamples]) => [
       key,

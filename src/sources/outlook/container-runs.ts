@@ -1,6 +1,5 @@
 /** The history of containers that may be growing into their limit. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { minuteMs } from '../../base/foundation/time.ts';
 import type { Series } from '../../base/prometheus/client.ts';
 import { rangeUntil } from '../../base/prometheus/range-until.ts';
@@ -49,8 +48,8 @@ export async function readRuns(
     );
   const runs = new Map<string, Map<string | undefined, Map<number, number>>>();
   for (const row of (await Promise.all([read(fast), read(slow)])).flat()) {
-    const ofContainer = valueAt(runs, containerKey(row, scope.labels.ksm), () => new Map());
-    const run = valueAt(ofContainer, row.labels.id, () => new Map<number, number>());
+    const ofContainer = runs.getOrInsertComputed(containerKey(row, scope.labels.ksm), () => new Map());
+    const run = ofContainer.getOrInsertComputed(row.labels.id, () => new Map<number, number>());
     for (const [i, atMs] of row.timesMs.entries()) run.set(atMs, row.values[i] as number);
   }
   const inOrder = (run: ReadonlyMap<number, number>): Run => [...run].sort(([a], [b]) => a - b);
@@ -109,7 +108,7 @@ export function growthAt(
 export function splitAtStarts(pod: Runs | undefined, containers: readonly (Runs | undefined)[]): Runs {
   const starts = containers.flatMap((runs) => [...(runs?.values() ?? [])].map(startOf));
   const points = [...(pod?.values() ?? [])].flat().sort(([a], [b]) => a - b);
-  return groupBy(points, ([atMs]) => String(starts.filter((startMs) => startMs <= atMs).length));
+  return Map.groupBy(points, ([atMs]) => String(starts.filter((startMs) => startMs <= atMs).length));
 }
 
 /** Interpolated between two points; undefined outside the run. */

@@ -1,6 +1,5 @@
 /** Reads which containers are near a memory limit: their own, or that of their pod. */
 import pLimit from 'p-limit';
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { isSharedLimit, type LimitInForce, limitInForce } from '../../base/kubelet/limit-in-force.ts';
 import { type ByteRange, heldMemory } from '../../base/kubelet/memory-kinds.ts';
@@ -36,7 +35,7 @@ export async function readNearLimits(
     ask(scan.pods, kindsAndLimitsQuery),
     ask(scan.wholePods, podKindsAndLimitsQuery),
   ]);
-  const byPod = groupBy(rows.flat(), (row) => podKey(row, scope.labels.ksm) ?? '');
+  const byPod = Map.groupBy(rows.flat(), (row) => podKey(row, scope.labels.ksm) ?? '');
   const names = new Set(scan.pods);
   const watched = nodes.flatMap((node) =>
     node.pods.flatMap(({ pod }) => (names.has(pod.name) && pod.isRunning ? { node, pod } : [])),
@@ -47,7 +46,7 @@ export async function readNearLimits(
   });
   const found = new Map<RankedNode, NearMemoryLimit[]>();
   for (const [i, { node }] of watched.entries())
-    for (const limit of near[i] ?? []) valueAt(found, node, () => []).push(limit);
+    for (const limit of near[i] ?? []) found.getOrInsertComputed(node, () => []).push(limit);
   return found;
 }
 
@@ -66,9 +65,9 @@ interface Cgroup extends LimitInForce, ByteRange {
 /** Builds the cgroups of one pod from its rows, and appends each current sample to its run. */
 function readCgroups(rows: readonly Sample[], scan: LimitScan, question: LimitQuestion): Cgroup[] {
   const keys = question.scope.labels.ksm;
-  return [...groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, containerRows]) => {
+  return [...Map.groupBy(rows, (row) => containerKey(row, keys))].flatMap(([key, containerRows]) => {
     const runs = scan.runs.get(key);
-    const lives = [...groupBy(containerRows, ({ labels }) => labels.id ?? '')].flatMap(([id, ofRun]) => {
+    const lives = [...Map.groupBy(containerRows, ({ labels }) => labels.id ?? '')].flatMap(([id, ofRun]) => {
       const kinds = fieldsIn(ofRun);
       const held = heldMemory(kinds);
       return held === undefined ? [] : [{ held, kinds, run: runs?.get(id || undefined) }];

@@ -6,7 +6,6 @@
  * the growing nodes.
  */
 
-import { valueAt } from '../../base/foundation/maps.ts';
 import { add, nearestThreshold, subtract } from '../../base/kubelet/headroom.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
 import { joinKey, podKey } from '../../rank/cluster/names/keys.ts';
@@ -226,7 +225,7 @@ async function readPodsGrowth(pods: readonly Pod[], question: Question): Promise
   const byPod = new Map<string | undefined, GrowingContainer[]>();
   for (const [key, sample] of now) {
     const container = growingContainer(usageOf(key), limits.get(key)?.value);
-    valueAt(byPod, podKey(sample, cadvisor), () => []).push(container);
+    byPod.getOrInsertComputed(podKey(sample, cadvisor), () => []).push(container);
   }
   return byPod;
 }

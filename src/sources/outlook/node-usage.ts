@@ -1,4 +1,3 @@
-import { valueAt } from '../../base/foundation/maps.ts';
 import type { Sample } from '../../base/prometheus/client.ts';
 import type { FindNode } from '../../rank/cluster/join/nodes.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -49,8 +48,7 @@ export async function readNodeUsage(id: string, question: NodesQuestion): Promis
         const key = findNode(sample, keys);
         if (key === undefined || preferred.has(key)) continue;
         found.add(key);
-        const nodeUsage: Partial<Record<keyof NodeUsage, number | undefined>> = valueAt(
-          usage,
+        const nodeUsage: Partial<Record<keyof NodeUsage, number | undefined>> = usage.getOrInsertComputed(
           key,
           () => ({}),
         );

@@ -4,8 +4,6 @@
  */
 
 import { configurableDiskSignals } from '../../base/config/disk-settings.ts';
-import { valueAt } from '../../base/foundation/maps.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import { minuteMs } from '../../base/foundation/time.ts';
 import { subtract } from '../../base/kubelet/headroom.ts';
 import type { Answer, PrometheusClient, Series } from '../../base/prometheus/client.ts';
@@ -72,7 +70,7 @@ export async function readPastTrends(question: NodesQuestion): Promise<ReadonlyM
       const fallen = fallAt(atMs);
       if (now === undefined || fallen === undefined) return [];
       const grown = spanMinutes.map((span) => subtract(fallAt(atMs - span * minuteMs), fallen));
-      return extend(now, { atMs, headroom: now.headroom + fallen, growth: projectGrowth(grown) });
+      return { ...now, atMs, headroom: now.headroom + fallen, growth: projectGrowth(grown) };
     });
   }
   return new Map(
@@ -121,7 +119,7 @@ function answeringFromRange(client: PrometheusClient, period: Period): Prometheu
   return {
     range: (query) => client.range(query),
     async instant({ id, query, timeMs }) {
-      const answer = await valueAt(answers, query, () => client.range({ id, query, ...period }));
+      const answer = await answers.getOrInsertComputed(query, () => client.range({ id, query, ...period }));
       const rows = answer.rows.flatMap(({ labels, timesMs, values }) => {
         const value = values[timesMs.indexOf(timeMs)];
         return value === undefined ? [] : { labels, value };

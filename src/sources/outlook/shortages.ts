@@ -7,7 +7,6 @@
  * silent nodes have the state unknown.
  */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { hourMs, minuteMs } from '../../base/foundation/time.ts';
 import { killCause } from '../../base/kubelet/kill-cause.ts';
 import type { Series } from '../../base/prometheus/client.ts';
@@ -112,7 +111,7 @@ export function createShortageReader(backend: Backend): ShortageReader {
 
   return async (kills) => {
     const ofNodes = kills.filter(({ node, kill = {} }) => node !== undefined && killCause(kill) === 'node');
-    const byWorkload = groupBy(ofNodes.sort(newestFirst), (one) =>
+    const byWorkload = Map.groupBy(ofNodes.sort(newestFirst), (one) =>
       joinKey(one.cluster, one.namespace, (one.workload ?? one).name),
     );
     const lasts = [...byWorkload.values()]

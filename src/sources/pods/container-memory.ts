@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/foundation/maps.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { maxBy, minBy, overRange, withLabel } from '../../base/prometheus/promql.ts';
 import type { MemoryByContainer } from '../../rank/cluster/pods/container-memory.ts';
@@ -43,7 +42,7 @@ export async function readContainerMemory(
     }),
   });
   try {
-    const rows = groupBy(
+    const rows = Map.groupBy(
       await askSamples('container_memory', query, question),
       ({ labels }) => labels[container] ?? '',
     );

@@ -1,6 +1,5 @@
 /** Converts format 4 to a snapshot. What a file of an earlier release lacks is filled in here. */
 
-import { extend } from '../../base/foundation/objects.ts';
 import { boundMarker } from '../../base/kubelet/unknown-priority.ts';
 import type { HourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
@@ -37,44 +36,45 @@ export function fromStored(stored: StoredSnapshot): Snapshot {
 
 function readRankedNode(ranked: StoredRankedNode): RankedNode {
   const { softThreshold, growth, days, scheduling, minimumReclaims } = ranked;
-  return withSignalRows(
-    extend(pick(ranked, sameFields.rankedNode), {
-      node: readNode(ranked.node),
-      headroom: pick(ranked.headroom, sameFields.headroom),
-      ...(softThreshold && { softThreshold: pick(softThreshold, sameFields.softThreshold) }),
-      ...(growth && {
-        growth: {
-          hourly: growth.hourlyBytes,
-          expected: growth.expectedBytes,
-          ending: growth.endingBytes,
-          ...(growth.recentBytes && { recent: growth.recentBytes }),
-        },
-      }),
-      ...(minimumReclaims && { minimumReclaims }),
-      ...(days && { days: pick(days, sameFields.days) }),
-      ...('pressureThresholds' in ranked && {
-        diskAndPidThresholds: ranked.pressureThresholds,
-        softDiskAndPidThresholds: ranked.softPressureThresholds,
-        diskAndPidSource: ranked.pressureSource,
-      }),
-      podCounts: pick(ranked.podCounts, sameFields.podCounts),
-      pods: readRankedPods(ranked.pods),
-      ...(scheduling && {
-        scheduling: extend(pick(scheduling, sameFields.scheduling), {
-          pods: scheduling.pods.map((pod) => pick(pod, sameFields.podScheduling)),
-        }),
-      }),
+  return withSignalRows({
+    ...pick(ranked, sameFields.rankedNode),
+    node: readNode(ranked.node),
+    headroom: pick(ranked.headroom, sameFields.headroom),
+    ...(softThreshold && { softThreshold: pick(softThreshold, sameFields.softThreshold) }),
+    ...(growth && {
+      growth: {
+        hourly: growth.hourlyBytes,
+        expected: growth.expectedBytes,
+        ending: growth.endingBytes,
+        ...(growth.recentBytes && { recent: growth.recentBytes }),
+      },
     }),
-  );
+    ...(minimumReclaims && { minimumReclaims }),
+    ...(days && { days: pick(days, sameFields.days) }),
+    ...('pressureThresholds' in ranked && {
+      diskAndPidThresholds: ranked.pressureThresholds,
+      softDiskAndPidThresholds: ranked.softPressureThresholds,
+      diskAndPidSource: ranked.pressureSource,
+    }),
+    podCounts: pick(ranked.podCounts, sameFields.podCounts),
+    pods: readRankedPods(ranked.pods),
+    ...(scheduling && {
+      scheduling: {
+        ...pick(scheduling, sameFields.scheduling),
+        pods: scheduling.pods.map((pod) => pick(pod, sameFields.podScheduling)),
+      },
+    }),
+  });
 }
 
 function readNode(node: StoredNode): RankedNode['node'] {
-  return extend(pick(node, sameFields.node), {
+  return {
+    ...pick(node, sameFields.node),
     ...('pressure' in node && {
       diskAndPids: node.pressure && pick(node.pressure, sameFields.nodeDiskAndPids),
     }),
     ...(node.restrictions && { restrictions: pick(node.restrictions, sameFields.restrictions) }),
-  });
+  };
 }
 
 /** Per-pod objects are built by literals, which are faster and smaller than picked fields. */
@@ -133,7 +133,8 @@ function readPod(pod: StoredPod): Pod {
 
 function readWorkload(summary: StoredWorkload): WorkloadSummary {
   const { hourly, leak } = summary;
-  return extend(pick(summary, sameFields.workload), {
+  return {
+    ...pick(summary, sameFields.workload),
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && readHourlyPeaks(hourly),
     leak: leak && pick(leak, sameFields.leak),
@@ -142,12 +143,13 @@ function readWorkload(summary: StoredWorkload): WorkloadSummary {
     ...(summary.lookBack && { lookBack: pick(summary.lookBack, sameFields.lookBack) }),
     ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),
     ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
-  });
+  };
 }
 
 /** Without a typical peak, the peaks count as stable, so the workload keeps the confidence that it was written with. */
 export function readHourlyPeaks(hourly: StoredHourlyPeaks): HourlyPeaks {
-  return extend(pick(hourly, sameFields.hourly), {
+  return {
+    ...pick(hourly, sameFields.hourly),
     typicalPeakBytes: hourly.typicalPeakBytes ?? hourly.peakBytes,
-  });
+  };
 }

@@ -1,7 +1,6 @@
 /** Converts a snapshot to format 4. */
 
 import { nullForUnknown } from '../../base/foundation/json.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PodOnBasis, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { SavedNode, SavedSnapshot } from '../../rank/ranking/snapshot.ts';
@@ -40,7 +39,8 @@ function storedWithoutNodes(snapshot: SavedSnapshot): Omit<StoredSnapshot, 'node
 
 function storedRankedNode(ranked: SavedNode): StoredRankedNode {
   const { softThreshold, growth, days, scheduling, minimumReclaims } = ranked;
-  return extend(pick(ranked, sameFields.rankedNode), {
+  return {
+    ...pick(ranked, sameFields.rankedNode),
     node: storedNode(ranked.node),
     headroom: pick(ranked.headroom, sameFields.headroom),
     ...(softThreshold && { softThreshold: pick(softThreshold, sameFields.softThreshold) }),
@@ -62,20 +62,22 @@ function storedRankedNode(ranked: SavedNode): StoredRankedNode {
     podCounts: pick(ranked.podCounts, sameFields.podCounts),
     pods: ranked.pods.map(storedRankedPod),
     ...(scheduling && {
-      scheduling: extend(pick(scheduling, sameFields.scheduling), {
+      scheduling: {
+        ...pick(scheduling, sameFields.scheduling),
         pods: scheduling.pods.map((pod) => pick(pod, sameFields.podScheduling)),
-      }),
+      },
     }),
-  });
+  };
 }
 
 function storedNode(node: SavedNode['node']): StoredNode {
-  return extend(pick(node, sameFields.node), {
+  return {
+    ...pick(node, sameFields.node),
     ...('diskAndPids' in node && {
       pressure: node.diskAndPids && pick(node.diskAndPids, sameFields.nodeDiskAndPids),
     }),
     ...(node.restrictions && { restrictions: pick(node.restrictions, sameFields.restrictions) }),
-  });
+  };
 }
 
 function storedRankedPod(ranked: RankedPod): StoredRankedPod {
@@ -103,17 +105,19 @@ function storedPlace(place: PodOnBasis): StoredPlace {
 }
 
 function storedPod(pod: Pod): StoredPod {
-  return extend(pick(pod, sameFields.pod), {
+  return {
+    ...pick(pod, sameFields.pod),
     workload: { kind: pod.workload.kind, name: pod.workload.name },
     ...('diskAndPids' in pod && {
       pressure: pod.diskAndPids && pick(pod.diskAndPids, sameFields.podDiskAndPids),
     }),
-  });
+  };
 }
 
 function storedWorkload(summary: WorkloadSize): StoredWorkload {
   const { hourly, leak } = summary;
-  return extend(pick(summary, sameFields.workload), {
+  return {
+    ...pick(summary, sameFields.workload),
     workload: pick(summary.workload, sameFields.workloadKey),
     hourly: hourly && pick(hourly, sameFields.hourly),
     leak: leak && pick(leak, sameFields.leak),
@@ -122,5 +126,5 @@ function storedWorkload(summary: WorkloadSize): StoredWorkload {
     ...(summary.lookBack && { lookBack: pick(summary.lookBack, sameFields.lookBack) }),
     ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),
     ...(summary.exception && { exception: pick(summary.exception, sameFields.exception) }),
-  });
+  };
 }

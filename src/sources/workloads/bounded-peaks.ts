@@ -1,6 +1,5 @@
 /** The running pods give a lower bound for a workload's peak, and all past pods with its prefix an upper one. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import type { HourRange } from '../../base/foundation/time.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
 import { summarizeHourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
@@ -43,7 +42,7 @@ export async function readBoundedPeaks(pods: readonly Pod[], reading: Reading): 
 
   const peaks = new Map<string, WorkloadPeak>();
   const doubtful = new Set<string>();
-  for (const [key, replicas] of groupBy(refresh.pods, ownerKeyText)) {
+  for (const [key, replicas] of Map.groupBy(refresh.pods, ownerKeyText)) {
     if (!wanted.has(key)) continue;
     const lowerBytes = highest(replicas.map((pod) => bounds.ofPod(pod) ?? 0));
     const upper = upperBoundOf(replicas, bounds.upperHours(replicas), lowerBytes);
@@ -85,7 +84,10 @@ async function readPodHours(
   for (const series of (await Promise.all(answers)).flat()) {
     const { [keys.namespace]: namespace = '', [keys.pod]: name = '' } = series.labels;
     const pod = { cluster: clusterOf(series, keys), namespace, name };
-    const row = valueAt(read, keyOfPod(pod), () => ({ ...pod, hours: listHours(undefined, window) }));
+    const row = read.getOrInsertComputed(keyOfPod(pod), () => ({
+      ...pod,
+      hours: listHours(undefined, window),
+    }));
     for (const [i, hour] of series.hours.entries())
       row.hours[hour - window.first] = series.values[i] as number;
   }

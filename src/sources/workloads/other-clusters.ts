@@ -1,7 +1,6 @@
 /** Finds the clusters outside a review that run the same workloads, because they may deploy the same files. */
 
 import { type OpenSelector, openSelector, selectedCluster } from '../../base/config/cluster-selector.ts';
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../base/prometheus/promql.ts';
@@ -124,11 +123,11 @@ export async function searchClusters(
   const found = new Map<SoughtNames, Map<string, Map<string, number>>>();
   function record(one: SoughtNames, { cluster, container, bytes }: Omit<FoundPeaks, 'slots'>): void {
     if (!counts(one, cluster)) return;
-    const byCluster = valueAt(found, one, () => new Map<string, Map<string, number>>());
-    const peaks = valueAt(byCluster, cluster, () => new Map<string, number>());
+    const byCluster = found.getOrInsertComputed(one, () => new Map<string, Map<string, number>>());
+    const peaks = byCluster.getOrInsertComputed(cluster, () => new Map<string, number>());
     peaks.set(container, Math.max(peaks.get(container) ?? 0, ...bytes));
   }
-  for (const alike of groupBy(open, ({ clusters }) => JSON.stringify(clusters ?? null)).values()) {
+  for (const alike of Map.groupBy(open, ({ clusters }) => JSON.stringify(clusters ?? null)).values()) {
     const named = alike[0]?.clusters;
     const matcher = named
       ? oneOf(selector.label, named)
@@ -163,8 +162,8 @@ async function askRequests(
     question,
     (...matchers) => containerRequests(question.scope, ...matchers),
     (one, cluster, bytes) => {
-      const byCluster = valueAt(requests, one, () => new Map<string, Set<number>>());
-      valueAt(byCluster, cluster, () => new Set<number>()).add(bytes);
+      const byCluster = requests.getOrInsertComputed(one, () => new Map<string, Set<number>>());
+      byCluster.getOrInsertComputed(cluster, () => new Set<number>()).add(bytes);
     },
   );
   return requests;

@@ -1,6 +1,5 @@
 /** A workload without pods has the labels of its last pods. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { clusterOf, podKey } from '../../rank/cluster/names/keys.ts';
@@ -49,7 +48,7 @@ export function createPastLabelReader(key: string): PastLabelReader {
     async read(workloads, question) {
       const wanted = byText(workloads);
       for (const text of known.keys()) if (!wanted.has(text)) known.delete(text);
-      for (const [hour, sameHour] of groupBy(dueOf(workloads), ({ lastHour }) => String(lastHour))) {
+      for (const [hour, sameHour] of Map.groupBy(dueOf(workloads), ({ lastHour }) => String(lastHour))) {
         const timeMs = Math.min(question.timeMs, Number(hour) * hourMs);
         const values = await readHour(key, sameHour, { ...question, timeMs });
         for (const [i, { workload, lastHour }] of sameHour.entries())
@@ -80,8 +79,8 @@ async function readHour(
     owner: { cluster: clusterOf(pod, keys), namespace: pod.labels[keys.namespace] ?? '', ...ownerOf(pod) },
     value: ofPod.get(podKey(pod, keys)),
   }));
-  const byOwner = groupBy(pods, ({ owner }) => workloadKeyText(owner));
-  const byFamily = groupBy(pods, ({ owner }) => workloadKeyText(possibleFamilyOf(owner) ?? owner));
+  const byOwner = Map.groupBy(pods, ({ owner }) => workloadKeyText(owner));
+  const byFamily = Map.groupBy(pods, ({ owner }) => workloadKeyText(possibleFamilyOf(owner) ?? owner));
   return workloads.map(({ workload, family }) => {
     const values =
       (family ? byFamily : byOwner).get(workloadKeyText(workload))?.flatMap(({ value }) => value ?? []) ?? [];

@@ -5,7 +5,6 @@
  */
 
 import { describeError } from '../../base/foundation/errors.ts';
-import { groupBy } from '../../base/foundation/maps.ts';
 import { finishAtOnce } from '../../base/foundation/steps.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { type ReadSizes, sizesOf } from '../../plan/review/sized-snapshot.ts';
@@ -59,7 +58,7 @@ export async function readWorkloadPeaks(question: PeaksQuestion, backend: Backen
     readBoundedPeaks(pods, reading),
     findRuns(question, reading),
   ]);
-  const podsOf = groupBy(refresh.pods, ownerKeyText);
+  const podsOf = Map.groupBy(refresh.pods, ownerKeyText);
   const idle = new Map<string, WorkloadPeak>();
   const known = (): KnownPeaks => ({
     peaks: [...peaks.values(), ...idle.values()],

@@ -1,6 +1,5 @@
 /** Finds the workloads that the running pods don't show: jobs between their runs, families of runs, and those scaled to zero. */
 
-import { groupBy } from '../../base/foundation/maps.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { formatDuration } from '../../base/foundation/time.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
@@ -79,7 +78,7 @@ export async function readRunPrefixes({ namespace, running, ...given }: RunQuest
 
 /** @param all has a prefix once for each of its runs. */
 export function rarestPrefixes(all: readonly NamePrefix[]): RunPrefixes {
-  const jobs = [...groupBy(all, ({ namespace, prefix }) => joinKey(namespace, prefix)).values()];
+  const jobs = [...Map.groupBy(all, ({ namespace, prefix }) => joinKey(namespace, prefix)).values()];
   const prefixes: NamePrefix[] = [];
   let total = 0;
   for (const runs of sortBy(jobs, ({ length }) => length)) {

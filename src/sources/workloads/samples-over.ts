@@ -1,6 +1,5 @@
 /** Counts the samples over a request in each hour, for many workloads in few queries. */
 
-import { groupBy, valueAt } from '../../base/foundation/maps.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import type { Series } from '../../base/prometheus/client.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
@@ -48,7 +47,7 @@ export function movedTo(firstHour: number, length: number, before: Counts | unde
 
 /** The workloads of one namespace whose names fit into one query. */
 export function* batchesOf(subjects: readonly Subject[]): Generator<readonly Subject[]> {
-  const byNamespace = groupBy(subjects, ({ summary: { workload } }) =>
+  const byNamespace = Map.groupBy(subjects, ({ summary: { workload } }) =>
     joinKey(workload.cluster, workload.namespace),
   );
   for (const inNamespace of byNamespace.values()) {
@@ -74,7 +73,9 @@ export async function readBatch(
   const hoursAtOnce = Math.ceil(maxPodHours / pods);
   const unread = [...new Set(batch.flatMap(({ unreadHours }) => [...unreadHours]))];
   const newest = Math.max(...unread);
-  for (const some of groupBy(unread, (hour) => String(Math.floor((newest - hour) / hoursAtOnce))).values()) {
+  for (const some of Map.groupBy(unread, (hour) =>
+    String(Math.floor((newest - hour) / hoursAtOnce)),
+  ).values()) {
     const due = batch.filter(({ unreadHours }) => unreadHours.some((hour) => some.includes(hour)));
     const { cluster, namespace } = (due[0] as Subject).summary.workload;
     const hours = { first: Math.min(...some), last: Math.max(...some) };
@@ -117,7 +118,11 @@ function count({ counts, requests, unreadHours }: Subject, pods: readonly Series
     timesMs.forEach((timeMs, position) => {
       const hour = hourAt(timeMs);
       const i = hour - firstHour;
-      const step = valueAt(steps, Math.round(timeMs / usageStepMs), () => ({ hour, pods: 0, podsOver: 0 }));
+      const step = steps.getOrInsertComputed(Math.round(timeMs / usageStepMs), () => ({
+        hour,
+        pods: 0,
+        podsOver: 0,
+      }));
       step.pods++;
       if (!((values[position] ?? 0) > (requests[i] ?? 0))) return;
       step.podsOver++;
@@ -125,7 +130,7 @@ function count({ counts, requests, unreadHours }: Subject, pods: readonly Series
       worst[i] = Math.max(worst[i] ?? 0, ofPod[i]);
     });
   }
-  const byHour = groupBy([...steps.values()], ({ hour }) => String(hour));
+  const byHour = Map.groupBy([...steps.values()], ({ hour }) => String(hour));
   for (const hour of unreadHours) {
     const [i, hourSteps = []] = [hour - firstHour, byHour.get(String(hour))];
     // If the store returns no more samples than before, keep the earlier count, because the store may have dropped some.

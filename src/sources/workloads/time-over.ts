@@ -1,7 +1,6 @@
 /** Measures the time that workloads spend over their requests. An hour is read only if its peak was over. */
 
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { extend } from '../../base/foundation/objects.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import type { History } from '../../explain/sizing/history.ts';
@@ -170,11 +169,11 @@ export function withTimeOver(snapshot: Snapshot, shares: TimeShares | undefined)
     const { hourly, excess } = summary;
     if (!hourly || !excess || !shares?.has(keyOf(summary))) return summary;
     const time = shares.get(keyOf(summary));
-    if (time === undefined) return { ...summary, excess: extend(excess, { lacksSamples: true }) };
+    if (time === undefined) return { ...summary, excess: { ...excess, lacksSamples: true } };
     return {
       ...summary,
-      hourly: extend(hourly, { excessTimeRatio: time.share }),
-      excess: extend(excess, { byTime: time.lasting }),
+      hourly: { ...hourly, excessTimeRatio: time.share },
+      excess: { ...excess, byTime: time.lasting },
     };
   });
 }

@@ -1,5 +1,4 @@
 import { remoteWrite, type WrittenSeries } from '../../../demo/remote-write.ts';
-import { groupBy } from '../../../src/base/foundation/maps.ts';
 import type { Labels, Series } from '../../../src/base/prometheus/client.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';
@@ -34,7 +33,7 @@ export function withStaleness(all: readonly Series[]): readonly WrittenSeries[] 
 /** Writes the parts of a split series in order, so that each marker precedes the next part. */
 export async function startPrometheusWithParts(all: readonly WrittenSeries[]): Promise<TestPrometheus> {
   const prometheus = await startPrometheusWith([]);
-  const bySeries = [...groupBy(all, ({ labels }) => JSON.stringify(labels)).values()];
+  const bySeries = [...Map.groupBy(all, ({ labels }) => JSON.stringify(labels)).values()];
   for (let index = 0; bySeries.some((parts) => index < parts.length); index++) {
     await remoteWrite(
       bySeries.flatMap((parts) => parts[index] ?? []),

@@ -3,7 +3,6 @@
 import { expect, onTestFinished, vi } from 'vitest';
 import { minuteMs } from '../../../demo/cluster/units.ts';
 import { remoteWrite } from '../../../demo/remote-write.ts';
-import { valueAt } from '../../../src/base/foundation/maps.ts';
 import type { DangerList } from '../../../src/show/answers/incidents/dangers.ts';
 import type { KillList } from '../../../src/show/answers/incidents/kills.ts';
 import type { NodeDetail, NodeList } from '../../../src/show/answers/nodes/nodes.ts';
@@ -125,7 +124,7 @@ export async function openViews(store: SmallStore, nowMs: number): Promise<Views
   const { cluster, prometheus, url } = store;
   const screens = new Map<string, Promise<string>>();
   const screen = (line: string): Promise<string> =>
-    valueAt(screens, line, () => screenOf(nowMs, `${line} --prometheus.url=${url}`));
+    screens.getOrInsertComputed(line, () => screenOf(nowMs, `${line} --prometheus.url=${url}`));
   const review: ReviewJson = JSON.parse(await screen('review --output=json'));
   const service = await startServiceAt(nowMs, url, ['--refresh.interval=1h']);
   try {
@@ -136,7 +135,8 @@ export async function openViews(store: SmallStore, nowMs: number): Promise<Views
       cluster,
       nowMs,
       screen,
-      liveScreen: (line) => valueAt(screens, `kubectl ${line}`, () => liveScreenOf(store, nowMs, line)),
+      liveScreen: (line) =>
+        screens.getOrInsertComputed(`kubectl ${line}`, () => liveScreenOf(store, nowMs, line)),
       review,
       api: await askApi(service, cluster, review),
       gauges: (name) =>

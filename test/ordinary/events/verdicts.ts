@@ -2,7 +2,6 @@
 
 import { expect, onTestFinished } from 'vitest';
 import { mi } from '../../../demo/cluster/units.ts';
-import { valueAt } from '../../../src/base/foundation/maps.ts';
 import { startPrometheusWith } from '../../support/prometheus.ts';
 import { commandOutput, type ReviewJson } from '../../support/review.ts';
 import { type Base, worldOf } from './bases.ts';
@@ -62,7 +61,7 @@ const rightVerdict = {
 const plain = new Map<Base, Promise<Verdict>>();
 
 export async function expectSameVerdict(base: Base, events: readonly HarmlessEvent[]): Promise<void> {
-  const before = await valueAt(plain, base, () => verdictAfter(base, []));
+  const before = await plain.getOrInsertComputed(base, () => verdictAfter(base, []));
   expect.soft(before, 'without events').toMatchObject(rightVerdict);
   const after = await verdictAfter(base, events);
   const sizeMib = events.reduce((sum, event) => sum + (event.sizeMib ?? 0), 0);

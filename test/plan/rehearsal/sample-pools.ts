@@ -1,7 +1,6 @@
 /** Clusters with a week of history, without Prometheus. Amounts of memory are GiB. */
 
 import { gi, hourMs, minuteMs } from '../../../demo/cluster/units.ts';
-import { groupBy } from '../../../src/base/foundation/maps.ts';
 import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
 import { hourAt } from '../../../src/base/foundation/time.ts';
 import { capacityInSteps } from '../../../src/plan/placement/capacity.ts';
@@ -126,7 +125,7 @@ export function sample(
     ]),
   );
   const endMs = ranked.evaluatedAtMs;
-  const byPool = groupBy(ranked.nodes, ({ node }) => poolTraits.get(joinKey('', node.name))?.label ?? '');
+  const byPool = Map.groupBy(ranked.nodes, ({ node }) => poolTraits.get(joinKey('', node.name))?.label ?? '');
   const weeks = [...byPool].map(([name, members]) => {
     const { atMs: _atMs, ...today } = presentOf(members, endMs);
     const moments = new Map<number, PoolMoment>();

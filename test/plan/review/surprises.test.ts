@@ -7,7 +7,7 @@ import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
 import { usageText } from '../../../src/show/answers/workloads/workload-lead.ts';
 import { workloadFigures } from '../../../src/show/answers/workloads/workloads.ts';
-import { repeatedSettings } from '../../../src/show/cli/repeated-flags.ts';
+import { repeatedSettings } from '../../../src/show/cli/options/repeated-flags.ts';
 import { choiceOf } from '../../../src/show/cli/review/choice.ts';
 import { changeGroups, reasonText, rolloutRemarks } from '../../../src/show/report/change-list.ts';
 import { findingList } from '../../../src/show/report/finding-list.ts';

@@ -1,6 +1,5 @@
 /** A large week next to other workloads on a tight, fixed pool, and the reviews that a user can run there. Amounts are in MiB. */
 
-import { valueAt } from '../../../src/base/foundation/maps.ts';
 import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
 import { capacityInSteps } from '../../../src/plan/placement/capacity.ts';
 import { withAgreedRaises } from '../../../src/plan/review/agreed-raises.ts';
@@ -119,8 +118,8 @@ function neighborhoodOf(week: Week, neighbors: Neighbors): Neighborhood {
   return {
     week,
     neighbors,
-    run: (command) => valueAt(outcomes, commandText(command), () => outcomeOf(cluster, command)),
-    answer: (id) => valueAt(outcomes, id, () => answer(id)),
+    run: (command) => outcomes.getOrInsertComputed(commandText(command), () => outcomeOf(cluster, command)),
+    answer: (id) => outcomes.getOrInsertComputed(id, () => answer(id)),
   };
 }
 
@@ -149,7 +148,7 @@ export interface PoolOutcome {
 const pools = new WeakMap<Outcome, PoolOutcome>();
 
 export function poolOf(outcome: Outcome): PoolOutcome {
-  return valueAt(pools, outcome, () => {
+  return pools.getOrInsertComputed(outcome, () => {
     const [cluster] = finishAtOnce(capacityInSteps({ ...outcome.snapshot, waitingPods: [] }));
     const pool = cluster?.pools[0];
     if (cluster === undefined || pool === undefined) throw new Error('the cluster has no pool');

@@ -1,7 +1,6 @@
 /** The second table of weeks. CONTRIBUTING.md says how to read and update it. */
 
 import { beforeAll, expect, test } from 'vitest';
-import { groupBy } from '../../../src/base/foundation/maps.ts';
 import { sentences } from '../../../src/base/foundation/words.ts';
 import { mi } from '../review/sample-review.ts';
 import { type Path, pathsIn } from './follow-steps.ts';
@@ -52,7 +51,7 @@ function rowText(row: Row): string {
 }
 
 test('the advice for each week and its neighbors is that of neighbors.txt', async () => {
-  const tables = [...groupBy(rows, ({ week }) => week.kind.name)].map(([kind, own]) =>
+  const tables = [...Map.groupBy(rows, ({ week }) => week.kind.name)].map(([kind, own]) =>
     [`# ${kind}`, ...own.map(rowText), ''].join('\n'),
   );
   await expect(tables.join('\n')).toMatchFileSnapshot('neighbors.txt');

@@ -1,6 +1,5 @@
 /** Turns the advice for the weeks of one kind into a table that a person can read. */
 
-import { groupBy } from '../../../src/base/foundation/maps.ts';
 import { mi } from '../review/sample-review.ts';
 import type { WeekKind } from './kind.ts';
 import { type Moment, momentsOf, type Week, weeksOf } from './week.ts';
@@ -28,7 +27,7 @@ export function amountsIn(text: string): number[] {
 
 export function tableOf(kind: WeekKind, sightings: readonly Sighting[]): string {
   const ofKind = sightings.filter(({ week }) => week.kind === kind);
-  const rows = [...groupBy(ofKind, ({ week }) => weekName(week))].map(([name, own]) => {
+  const rows = [...Map.groupBy(ofKind, ({ week }) => weekName(week))].map(([name, own]) => {
     const hasPatch = new Set(own.map(({ entry }) => entry?.requestBytes !== undefined));
     return `${name} ${hasPatch.size > 1 ? '!' : ' '} ${foldedMoments(own)}`;
   });
@@ -36,7 +35,7 @@ export function tableOf(kind: WeekKind, sightings: readonly Sighting[]): string 
 }
 
 function foldedMoments(sightings: readonly Sighting[]): string {
-  const byOutcome = [...groupBy(sightings, outcomeText)];
+  const byOutcome = [...Map.groupBy(sightings, outcomeText)];
   return byOutcome
     .map(([outcome, own]) =>
       byOutcome.length === 1 ? outcome : `[${own.map(({ moment }) => moment.name).join('')}] ${outcome}`,

@@ -6,7 +6,7 @@ import type { ServerResponse } from 'node:http';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { requireTool } from '../../../demo/tools.ts';
-import { prefersPrometheus } from '../../../src/show/cli/first-answer.ts';
+import { prefersPrometheus } from '../../../src/show/cli/reading/first-answer.ts';
 import { openShiftLoginCommands } from '../../../src/sources/discovery/openshift.ts';
 import { deadlineMs } from '../../../src/sources/discovery/patience.ts';
 import { service, stores } from '../../base/kubernetes/chart-services.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandCompleter } from '../../../src/show/cli/command-target.ts';
+import { commandCompleter } from '../../../src/show/cli/options/command-target.ts';
 
 const url = '--prometheus.url=http://prometheus:9090';
 const given = {

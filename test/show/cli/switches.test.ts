@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withSwitchValues } from '../../../src/show/cli/switches.ts';
+import { withSwitchValues } from '../../../src/show/cli/options/switches.ts';
 
 it.each([
   ['serve --metrics.compact', 'serve --metrics.compact=true'],

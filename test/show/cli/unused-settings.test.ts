@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { chooseSource } from '../../../src/show/cli/choose-source.ts';
+import { chooseSource } from '../../../src/show/cli/reading/choose-source.ts';
 import { startSession } from './session.ts';
 
 const session = startSession();

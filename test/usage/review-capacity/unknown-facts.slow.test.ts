@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hourMs } from '../../../demo/cluster/units.ts';
 import { keptOpen } from '../../../src/base/foundation/kept-open.ts';
 import { workloadKeyText } from '../../../src/rank/cluster/workloads/workload.ts';
-import { prometheusSource } from '../../../src/show/cli/choose-source.ts';
+import { prometheusSource } from '../../../src/show/cli/reading/choose-source.ts';
 import { previewPlan } from '../../../src/sources/extras/plan.ts';
 import { policies } from '../../../src/sources/extras/policies.ts';
 import { loadSource } from '../../../src/sources/load.ts';

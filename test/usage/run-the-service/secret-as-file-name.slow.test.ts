@@ -3,7 +3,7 @@ import { get } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { options } from '../../../src/base/config/options.ts';
-import { kubectlFlags, repeatedSettings } from '../../../src/show/cli/repeated-flags.ts';
+import { kubectlFlags, repeatedSettings } from '../../../src/show/cli/options/repeated-flags.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { runProcess } from '../../support/process.ts';
 import { startTestService } from '../../support/service.ts';

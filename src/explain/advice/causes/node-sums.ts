@@ -1,5 +1,4 @@
 /** Divides the memory of a node among its pods and the rest, minute by minute. */
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { subtract } from '../../../base/kubelet/headroom.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
 import type { NodeHour } from '../../../rank/inputs/incidents/node-hour.ts';
@@ -86,7 +85,7 @@ function byName(
   times: readonly number[],
   seriesOf: (hour: NodeHour) => readonly Series[],
 ): NodeSums['ofPods'] {
-  const named = groupBy(
+  const named = Map.groupBy(
     hours.flatMap((hour) => seriesOf(hour).map((series) => ({ series, keys: hour.keys }))),
     ({ series: { labels }, keys }) => `${labels[keys.namespace]}/${labels[keys.pod]}`,
   );

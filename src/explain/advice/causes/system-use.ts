@@ -1,6 +1,5 @@
 /** Whether system services are what fills the memory of a node. Evicting pods does not help then. */
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { nearestThreshold } from '../../../base/kubelet/headroom.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { isDanger } from '../../../rank/ranking/worst-signal.ts';
@@ -37,7 +36,7 @@ export function excessiveSystemUse(ranked: RankedNode, nodes: readonly RankedNod
 }
 
 function beyondPeers(nodes: readonly RankedNode[], bytes: number): SystemUse | undefined {
-  const known = valueAt(sortedUse, nodes, () =>
+  const known = sortedUse.getOrInsertComputed(nodes, () =>
     nodes.flatMap((node) => outsideBytes(node) ?? []).sort((a, b) => a - b),
   );
   const expectedBytes = known[Math.floor(known.length / 2)] ?? 0;

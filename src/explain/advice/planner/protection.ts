@@ -8,7 +8,6 @@
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { finishAtOnce, type Steps } from '../../../base/foundation/steps.ts';
 import { count, enumerate, requestText, sentences } from '../../../base/foundation/words.ts';
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
@@ -190,7 +189,7 @@ function* outcomeOf(chosen: readonly ChosenPod[], planned: readonly PlannedChang
   const changes = changesByPod(planned);
   const outcome: Outcome = { before: [], after: [], afterMoving: [], instead: [], reservations: [] };
   const byNode = new Map<ShortNode, ChosenPod[]>();
-  for (const pod of chosen) valueAt(byNode, pod.on, () => []).push(pod);
+  for (const pod of chosen) byNode.getOrInsertComputed(pod.on, () => []).push(pod);
   for (const [on, chosenOnNode] of byNode) {
     const bytes = memoryToMove(chosenOnNode, changes);
     const evictedOn = (node: ShortNode, given: PodChanges): readonly RankedPod[] =>
@@ -238,7 +237,7 @@ function withheldRequests(
       workload.summary,
       coveringRequest(highestUsage(ranked), workload, requestMargin),
     );
-    if (failed !== undefined) valueAt(withheld, failed, () => []).push(ranked.pod.workload.name);
+    if (failed !== undefined) withheld.getOrInsertComputed(failed, () => []).push(ranked.pod.workload.name);
   }
   return [...withheld].map(
     ([failed, names]) => `No request for ${enumerate(names)}: ${failedChecks[failed]}.`,

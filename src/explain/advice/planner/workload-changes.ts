@@ -1,6 +1,5 @@
 /** Chooses changes for many workloads at once, and keeps only those that save pods in the simulator. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { Steps } from '../../../base/foundation/steps.ts';
 import { leastFreed } from '../../../base/kubelet/headroom.ts';
 import { compareByPolicy, memoryPolicy } from '../../../base/kubelet/rank.ts';
@@ -41,7 +40,7 @@ export function* chooseChanges(
 ): Steps<readonly PlannedChange[]> {
   const podsOf = groupPods(snapshot.nodes);
   const planned: PlannedChange[] = [];
-  for (const [key, chosenPods] of groupBy(chosen, ({ ranked }) => ownerKeyText(ranked.pod))) {
+  for (const [key, chosenPods] of Map.groupBy(chosen, ({ ranked }) => ownerKeyText(ranked.pod))) {
     const summary = summaries.get(key);
     if (summary === undefined) continue;
     const isCovered = chosenPods.every(({ candidate: { usage = 0, request } }) => usage <= request);

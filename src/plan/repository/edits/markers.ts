@@ -3,7 +3,6 @@
  * shows which marker comes out.
  */
 import { mebibyte } from '../../../base/foundation/byte-units.ts';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { at, bytesOf } from '../files/data.ts';
 import { type Literal, literalsIn, withAmount } from '../files/literals.ts';
 import { readableText } from '../files/working-tree.ts';
@@ -36,7 +35,7 @@ export async function decidingLiterals(
   const literals = [...files]
     .filter((file) => !/\.(tgz|md)$/.test(file))
     .flatMap((file) => literalsIn(file, readableText(tree, file)));
-  const byAmount = groupBy(literals, ({ bytes }) => String(bytes));
+  const byAmount = Map.groupBy(literals, ({ bytes }) => String(bytes));
   const suspects = targets.map((target) => {
     const inputs = new Set(inputsOf(target.place.chain));
     return {

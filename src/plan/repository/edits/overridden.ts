@@ -2,7 +2,6 @@
  * A value that two environments share at the start of a run must not be edited, even after one of them got an override.
  * Otherwise, reverting that override or adding an environment would bring in the other's amount.
  */
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { at, bytesOf, keyOf, textAt } from '../files/data.ts';
 import type { Literal } from '../files/literals.ts';
 import { objectIn, type Target } from '../finding/place.ts';
@@ -39,7 +38,7 @@ export async function hiddenEffect(
   const original = byId(first.roots);
   const created = [...edited.tree.edits].filter(([file]) => first.tree.isNew(file));
   const edits = offers.flatMap((offer) => offer.edits.map(({ file }) => ({ file, offer })));
-  for (const [file, fileEdits] of groupBy(edits, (one) => one.file)) {
+  for (const [file, fileEdits] of Map.groupBy(edits, (one) => one.file)) {
     const editors = fileEdits.map(({ offer }) => offer);
     const readers = reached.filter((one) => mayHaveRead(one, file, editors));
     if (readers.length === 0) continue;

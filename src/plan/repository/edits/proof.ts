@@ -1,6 +1,5 @@
 /** Accepts edits only if the whole repository then renders as before, except for the intended amounts. */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { bytesOf, keyOf } from '../files/data.ts';
 import { combined, type LineEdit } from '../files/line-edits.ts';
 import { wordsOf } from '../files/words.ts';
@@ -80,7 +79,7 @@ function intentionOf(
   const offerMatches = offers.flatMap((offer) =>
     matchesOf(offer).map((match) => ({ ...match, goals: offer.place.goals })),
   );
-  const byObject = groupBy(offerMatches, ({ chain, object }) => `${chain[0].id}\n${keyOf(object)}`);
+  const byObject = Map.groupBy(offerMatches, ({ chain, object }) => `${chain[0].id}\n${keyOf(object)}`);
   // Objects that declare a release may change, because its values pass through them. The effect is checked in its own rendering.
   const declarations = new Set(
     offerMatches

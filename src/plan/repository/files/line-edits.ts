@@ -1,5 +1,4 @@
 /** Edits as replaced lines, so that those of many workloads can be made to one file at once. */
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { Edits, WorkingTree } from './working-tree.ts';
 
 export interface LineEdit {
@@ -42,7 +41,7 @@ export function collide(a: LineEdit, b: LineEdit): boolean {
 /** @param all must not collide. */
 export function combined(tree: WorkingTree, all: readonly LineEdit[]): Edits {
   return new Map(
-    [...groupBy(all, ({ file }) => file)].map(([file, edits]) => {
+    [...Map.groupBy(all, ({ file }) => file)].map(([file, edits]) => {
       const lines = linesOf(tree, file);
       for (const one of edits.sort((a, b) => a.start - b.start || a.end - b.end).reverse())
         lines.splice(one.start, one.end - one.start, ...one.lines);

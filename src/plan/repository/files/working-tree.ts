@@ -3,7 +3,6 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { describeFileFailure, encodingOf } from '../../../base/foundation/files.ts';
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { RenderError, RepositoryError, repositoryLimits } from './limits.ts';
 import type { Programs } from './programs.ts';
@@ -71,12 +70,14 @@ export class WorkingTree {
   /** Lists the files in a folder at any depth, without those that an edit has added. */
   under(folder: string): readonly string[] {
     const { listings, files } = this.#disk;
-    return valueAt(listings, folder, () => [...files.keys()].filter((path) => isUnder(path, folder)));
+    return listings.getOrInsertComputed(folder, () =>
+      [...files.keys()].filter((path) => isUnder(path, folder)),
+    );
   }
 
   /** Lists all folders that contain a file at any depth. */
   folders(): readonly string[] {
-    return valueAt(this.#disk.listings, '/', () => {
+    return this.#disk.listings.getOrInsertComputed('/', () => {
       const all = new Set<string>();
       for (const file of this.under('.'))
         for (let folder = posix.dirname(file); folder !== '.'; folder = posix.dirname(folder))
@@ -92,7 +93,9 @@ export class WorkingTree {
   /** @throws RenderError, RepositoryError */
   text(path: string): string {
     const real = this.real(path);
-    return this.edits.get(real) ?? valueAt(this.#disk.texts, real, () => decoded(this.original(path)));
+    return (
+      this.edits.get(real) ?? this.#disk.texts.getOrInsertComputed(real, () => decoded(this.original(path)))
+    );
   }
 
   /** Reads a file from disk without caching it, for a search of all files. Returns '' if it is large, binary or unreadable. */
@@ -118,7 +121,7 @@ export class WorkingTree {
   original(path: string): Buffer {
     const real = this.#disk.files.get(path);
     if (real === undefined) throw new RenderError(`${path} is not in the repository`);
-    return valueAt(this.#disk.contents, real, () => this.#load(real));
+    return this.#disk.contents.getOrInsertComputed(real, () => this.#load(real));
   }
 
   #load(path: string): Buffer {

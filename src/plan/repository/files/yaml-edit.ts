@@ -15,7 +15,6 @@ import {
   visit,
   type YAMLMap,
 } from 'yaml';
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { at, documentsIn, isMapping, type Path, withValue } from './data.ts';
 
 type ParsedPair = Pair<ParsedNode, ParsedNode | null>;
@@ -37,7 +36,7 @@ export function lineEndOf(text: string): string {
 /** Returns the documents of a text: none if it is invalid YAML, and one empty mapping if it has no values. */
 export function editableDocuments(text: string): readonly YamlDocument[] {
   if (recent.size > maxRecentTexts) recent.clear();
-  return valueAt(recent, text, () => readDocuments(text));
+  return recent.getOrInsertComputed(text, () => readDocuments(text));
 }
 
 /** Caches the parsed texts, because hundreds of workloads can be in one file. */

@@ -1,6 +1,5 @@
 /** Lists the rendered objects whose names fit a running workload. */
 
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { at, textAt } from '../files/data.ts';
 import { type Chain, valuesKind } from '../rendering/source.ts';
 import { isInNamespace, isManifestOf, isValues } from './manifests.ts';
@@ -22,7 +21,7 @@ export interface Area {
 
 export function areaOf(chains: readonly Chain[]): Area {
   const all = chains.flatMap((chain) => chain[0].objects.map((object) => ({ chain, object })));
-  const byKind = groupBy(all, ({ object }) => textAt(object, 'kind') ?? '');
+  const byKind = Map.groupBy(all, ({ object }) => textAt(object, 'kind') ?? '');
   const operated = all.filter(({ object }) => isOperated(object));
   const known = new Map<RunningWorkload, readonly Match[]>();
 
@@ -64,5 +63,5 @@ export function areaOf(chains: readonly Chain[]): Area {
     const withAmount = keyed.filter(({ object }) => hasAnAmountOf(object, wanted));
     return [withAmount, named, keyed].find(({ length }) => length > 0) ?? [];
   };
-  return { chains, matchesOf: (wanted) => valueAt(known, wanted, () => search(wanted)) };
+  return { chains, matchesOf: (wanted) => known.getOrInsertComputed(wanted, () => search(wanted)) };
 }

@@ -6,7 +6,7 @@
  * and may deploy any file that has its amounts.
  */
 import type { StatedEnvironment } from '../../../base/config/environment-settings.ts';
-import { connectedGroups, groupBy, valueAt } from '../../../base/foundation/maps.ts';
+import { connectedGroups } from '../../../base/foundation/connected-groups.ts';
 import { likelyOwnerOf } from '../../../rank/cluster/workloads/workload.ts';
 import { hasPart, resemblance } from '../files/words.ts';
 import { isUnder } from '../files/working-tree.ts';
@@ -58,8 +58,7 @@ export function findDeployers(
   const parts = new Map<Chain, boolean>();
   // A kustomization that others include is rendered alone only because it is the chosen folder.
   const isPart = (match: Match): boolean =>
-    valueAt(
-      parts,
+    parts.getOrInsertComputed(
       match.chain,
       () => match.chain.at(-1)?.source.type === 'kustomize' && chains.some((outer) => includes(outer, match)),
     );
@@ -72,7 +71,7 @@ export function findDeployers(
     const passed = scope !== '.' && chosen.length === 1 && chosen[0] === cluster ? scope : undefined;
     return { running: one, cluster, options, ...placed(one, whole, stated, passed) };
   };
-  const namesakes = groupBy(named, ({ workload }) => {
+  const namesakes = Map.groupBy(named, ({ workload }) => {
     const { kind, name } = likelyOwnerOf(workload);
     return `${kind}/${name}`;
   });
@@ -217,7 +216,7 @@ function deployersAmong(
         sharers: group.map((one) => one.running),
         bystanders: bystanders.map((one) => one.running),
         matches: [...new Set([...own, ...parts.map(({ match }) => match), ...copies])],
-        stated: claim.isStated ? [...groupBy(new Set(copies), filesKeyOf).values()] : [],
+        stated: claim.isStated ? [...Map.groupBy(new Set(copies), filesKeyOf).values()] : [],
         isPlaced: claim.own.length > 0,
         choices: own.length > 0 ? [] : preferring(claim.options, [(one) => one.fits]).map((one) => one.match),
       };

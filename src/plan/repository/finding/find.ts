@@ -1,6 +1,5 @@
 /** Finds the rendered object that a running workload was made from. If two could be, none is chosen. */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import { at, keyOf } from '../files/data.ts';
 import { hasPart } from '../files/words.ts';
@@ -52,10 +51,10 @@ export function findPlaces(
   const around = areaOf(all.filter((chain) => inputsOf(chain).some((file) => isUnder(file, scope))));
   const including = new Map<string, Area>();
   const includingArea = (file: string): Area =>
-    valueAt(including, file, () =>
+    including.getOrInsertComputed(file, () =>
       areaOf(all.filter((chain) => chain.at(-1)?.inputs[0] !== file && inputsOf(chain).includes(file))),
     );
-  const byCluster = groupBy(running, ({ workload }) => workload.cluster ?? '');
+  const byCluster = Map.groupBy(running, ({ workload }) => workload.cluster ?? '');
 
   const placeOf = (
     wanted: RunningWorkload,

@@ -1,5 +1,4 @@
 /** Where a repository renders a running workload. */
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { at, descendants, keyOf, listAt, type Path, textAt } from '../files/data.ts';
 import { filesIn } from '../rendering/releases.ts';
 import type { Chain } from '../rendering/source.ts';
@@ -77,7 +76,7 @@ const filesKeys = new WeakMap<Match, string>();
 
 /** Returns a key that is equal for renderings that take a workload's amounts from the same files. */
 export function filesKeyOf(match: Match): string {
-  return valueAt(filesKeys, match, () => {
+  return filesKeys.getOrInsertComputed(match, () => {
     const amounts = descendants(match.object).filter(({ path }) => path.at(-1) === 'memory');
     return JSON.stringify([keyOf(match.object), amounts, filesOf(match.chain, [match.object])]);
   });

@@ -2,7 +2,6 @@
  * Finds the lines that probably hold the amount of a workload that can't be edited. If in doubt it names none, because a line of
  * another component would mislead.
  */
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { textAt } from '../files/data.ts';
 import { type Literal, literalsIn } from '../files/literals.ts';
 import { hasPart, wordsOf } from '../files/words.ts';
@@ -88,8 +87,8 @@ export function pointerSearch(
   running: readonly RunningWorkload[],
   scope: string,
 ): (wanted: RunningWorkload, clues: Clues) => Pointer[] {
-  const byNamespace = groupBy(running, ({ workload }) => workload.namespace);
-  const readers = groupBy(
+  const byNamespace = Map.groupBy(running, ({ workload }) => workload.namespace);
+  const readers = Map.groupBy(
     chainsOf(roots).flatMap(([{ source, inputs }]) => inputs.map((file) => ({ file, source }))),
     ({ file }) => file,
   );
@@ -109,7 +108,7 @@ export function pointerSearch(
         line: tree.text(file).slice(0, start).split('\n').length,
         hasAmount: true,
       }));
-    byAmount ??= groupBy(allMentions(tree), ({ bytes }) => String(bytes));
+    byAmount ??= Map.groupBy(allMentions(tree), ({ bytes }) => String(bytes));
     const subject = subjectOf(wanted, related, byNamespace.get(wanted.workload.namespace) ?? []);
     const scored = wanted.changes.flatMap((change) =>
       (byAmount?.get(String(change.fromBytes)) ?? []).flatMap((mention) => {
@@ -139,10 +138,12 @@ export function pointerSearch(
     const hasAmount = wanted.changes.some(({ fromBytes }) => fromBytes);
     if (hasAmount && related.some(templateInputsOf)) return [];
     const places = (related.length > 0 ? [...subject.inputs] : unread).flatMap((file) =>
-      valueAt(outlines, file, () => outlineOf(tree.glance(file))).flatMap((line) => {
-        const score = keyScore(line, file, subject) ?? declarationScore(line, subject);
-        return score === undefined ? [] : { file, line, score: 2 * score + Number(isUnder(file, scope)) };
-      }),
+      outlines
+        .getOrInsertComputed(file, () => outlineOf(tree.glance(file)))
+        .flatMap((line) => {
+          const score = keyScore(line, file, subject) ?? declarationScore(line, subject);
+          return score === undefined ? [] : { file, line, score: 2 * score + Number(isUnder(file, scope)) };
+        }),
     );
     return highest(places)
       .slice(0, 1)

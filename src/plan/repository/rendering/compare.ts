@@ -1,5 +1,4 @@
 /** Lists every difference between two renderings of a repository. */
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { at, isMapping, keyOf, type Path } from '../files/data.ts';
 import { type Chain, chainsOf, type Rendering } from './source.ts';
 
@@ -20,7 +19,7 @@ export function differences(before: readonly Rendering[], after: readonly Render
     const isUnknown = b?.failure !== undefined && b.objects.length === 0;
     if (a === undefined || b === undefined || a.failure !== b.failure || isUnknown)
       return [{ chain, object: '', path: [], value: undefined }];
-    const [first, second] = [groupBy(a.objects, keyOf), groupBy(b.objects, keyOf)];
+    const [first, second] = [Map.groupBy(a.objects, keyOf), Map.groupBy(b.objects, keyOf)];
     return [...new Set([...first.keys(), ...second.keys()])].flatMap((object) =>
       changedPaths(first.get(object), second.get(object), []).map((path) => ({
         chain,

@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { StatedRelease } from '../../../base/config/release-settings.ts';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { RenderError, repositoryLimits } from '../files/limits.ts';
 import { type Edits, isUnder, type OpenedTree, pathFrom, type WorkingTree } from '../files/working-tree.ts';
 import { declaredSources, isDeclaration, statedSources } from './declarations.ts';
@@ -248,7 +247,7 @@ function withoutDeployed(roots: readonly Rendering[], tree: WorkingTree): Render
 
 /** Drops a copy of an Application that is applied once by hand, if an Application manages the same one afterwards. */
 function withoutBootstraps(roots: readonly Rendering[]): Rendering[] {
-  const managers = groupBy(
+  const managers = Map.groupBy(
     chainsOf(roots).filter((chain) => chain.length > 2 && !chain.some(({ source }) => source.isGuess)),
     ([{ source }]) => identityOf(source),
   );

@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import pLimit from 'p-limit';
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { at, documentsIn, keyOf, listAt, merged, textAt, textsAt, withValue } from '../files/data.ts';
 import { RenderError } from '../files/limits.ts';
 import { type Contents, type Programs, withCopies } from '../files/programs.ts';
@@ -200,7 +199,7 @@ export class Renderer {
   #run(program: string, args: readonly string[], contents: Contents): Promise<readonly unknown[]> {
     const hash = createHash('sha256').update(JSON.stringify(args));
     for (const [path, content] of contents) hash.update(`\0${path}\0`).update(content);
-    return valueAt(this.#outputs, hash.digest('hex'), async () => {
+    return this.#outputs.getOrInsertComputed(hash.digest('hex'), async () => {
       const text = await withCopies(contents, (folder) => this.#programs.run(program, args, { folder }));
       return this.#parse(text, `the output of ${program}`);
     });
@@ -209,7 +208,7 @@ export class Renderer {
   /** Parses each document once, because most are the same after an edit. CustomResourceDefinitions are long, and stay text. */
   #parse(text: string, title: string): unknown[] {
     return text.split(/^(?=---(?:\s|$))/m).flatMap((part) => {
-      const documents = valueAt(this.#documents, part, () =>
+      const documents = this.#documents.getOrInsertComputed(part, () =>
         /^kind: CustomResourceDefinition\s*$/m.test(part) ? [{ definition: part }] : documentsIn(part),
       );
       if (documents === undefined) throw new RenderError(`${title} is not valid YAML`);

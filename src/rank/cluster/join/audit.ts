@@ -10,7 +10,6 @@
  * replica or shard label are noticed only if equal names have different values. Nodes are compared only if the kubelet's
  * series have the node's full name in a label. Queries for past evictions, and the audit's own, ignore unknown warnings.
  */
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { minUnexplainedBytes } from '../../inputs/audit/pod-evidence.ts';
 import { inputCatalogue, inputIds } from '../../inputs/catalogue/catalogue.ts';
@@ -74,7 +73,7 @@ export function auditNodes(nodes: readonly Node[], inputs: CollectedInputs): Mar
   if (hasBackendWarning(inputs)) everywhere.push('backend_warning');
 
   const doubtsOf = new Map<Sign['node'], Set<InputDoubt>>();
-  for (const { node, doubt } of signs) valueAt(doubtsOf, node, () => new Set()).add(doubt);
+  for (const { node, doubt } of signs) doubtsOf.getOrInsertComputed(node, () => new Set()).add(doubt);
   const anywhere = doubtsOf.get(undefined) ?? [];
   const doubted = new Set([...signs.map(({ pod }) => pod), ...withMeasuredSibling(withoutStats, nodes)]);
   const ambiguous = new Set(signs.filter(({ doubt }) => doubt === 'two_values').map(({ pod }) => pod));
@@ -188,7 +187,7 @@ function findSigns(nodes: readonly Node[], { rows }: CollectedInputs, evidence: 
       signs.push({ doubt: 'usage_missing', name: nameOf(sample), node, pod: unsized });
     }
   }
-  const withoutStatsOn = groupBy(withoutStats, (pod) => joinKey(pod.cluster, pod.node));
+  const withoutStatsOn = Map.groupBy(withoutStats, (pod) => joinKey(pod.cluster, pod.node));
   for (const sample of unexplained) {
     const node = measuredOn(sample);
     if (node === undefined) continue;
@@ -220,7 +219,7 @@ function explainableBytes({ capacityBytes = 0, activeCacheBytes = 0.1 * capacity
 
 /** One problem for each kind of sign and cluster. */
 function signProblems(signs: readonly Sign[]): InputProblem[] {
-  const groups = groupBy(signs, ({ doubt, node }) => joinKey(doubt, node?.cluster));
+  const groups = Map.groupBy(signs, ({ doubt, node }) => joinKey(doubt, node?.cluster));
   return [...groups.values()].map((groupSigns) => {
     const { doubt, node } = groupSigns[0] as Sign;
     const nodes = [...new Set(groupSigns.flatMap((sign) => sign.node?.name ?? []))];

@@ -1,8 +1,6 @@
 /** Conditions, filesystems and the disk usage of pods, joined from series. */
 
 import type { DiskPaths, Filesystem } from '../../../base/config/disk-settings.ts';
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
-import { extend } from '../../../base/foundation/objects.ts';
 import type { Steps } from '../../../base/foundation/steps.ts';
 import { PRESSURE_CONDITIONS } from '../../../base/kubelet/conditions.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
@@ -42,7 +40,7 @@ export function* withDiskFacts(
 ): Steps<WithDiskFacts> {
   const findNode = nodeFinder(rows.node_info, rows.node_names);
   const byNode = ({ samples, keys }: CollectedInput) =>
-    groupBy(samples, (sample) => findNode(sample, keys) ?? '');
+    Map.groupBy(samples, (sample) => findNode(sample, keys) ?? '');
   const conditions = byNode(rows.node_conditions);
   const disksOf = diskFinder(rows, findNode, paths);
   const withheld = byNode(rows.node_disk_withheld);
@@ -67,10 +65,10 @@ export function* withDiskFacts(
         reported &&
         PRESSURE_CONDITIONS.filter((name) => reported.some(({ labels }) => labels.condition === name)),
       ...(diskAndPids && {
-        diskAndPids: extend(diskAndPids, { withheldBytes: withheld.get(key)?.[0]?.value }),
+        diskAndPids: { ...diskAndPids, withheldBytes: withheld.get(key)?.[0]?.value },
       }),
     };
-    joined.push(extend(node, facts));
+    joined.push({ ...node, ...facts });
   }
   return { nodes: joined, problems: assumptionProblems('disk_sidecar_order', withUnknownOrder, keys) };
 }
@@ -84,7 +82,7 @@ export function diskFinder(
   paths: DiskPaths | undefined,
 ): FindDisks {
   const [nodefs, imagefs] = [rows.nodefs, rows.imagefs].map(({ samples, keys }) =>
-    groupBy(samples, (sample) => findNode(sample, keys) ?? ''),
+    Map.groupBy(samples, (sample) => findNode(sample, keys) ?? ''),
   );
   return ({ cluster, name }) => {
     const key = joinKey(cluster, name);
@@ -142,7 +140,7 @@ function filesystemsOf(
 function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node: Node) => void) | undefined {
   const { pod_disk_usage: usage, disk_request: main, init_disk_request: init } = rows;
   if (usage.outcome !== 'ok' || main.outcome === 'failed' || init.outcome === 'failed') return undefined;
-  const onNode = groupBy(usage.samples, ({ labels }) => labels.node_name ?? '');
+  const onNode = Map.groupBy(usage.samples, ({ labels }) => labels.node_name ?? '');
   const requestsOf = diskRequestFinder(rows);
   const podDiskOf = (pod: Pod, diskTotalBytes: number | undefined): PodDiskAndPids | undefined => {
     // A running pod without a series is a gap in the data, not the kubelet's "no stats".
@@ -157,7 +155,7 @@ function podDiskJoiner(rows: Rows, noteUnknownOrder: (pod: Pod) => void): ((node
     const nodeSamples = (onNode.get(name) ?? []).filter(
       (sample) => clusterOf(sample, usage.keys) === cluster,
     );
-    const byName = groupBy(nodeSamples, ({ labels }) => labels.pod_name ?? '');
+    const byName = Map.groupBy(nodeSamples, ({ labels }) => labels.pod_name ?? '');
     for (const pod of pods) {
       const sample = byName.get(pod.name)?.find(({ labels }) => labels.pod_namespace === pod.namespace);
       Object.assign(pod, { diskAndPids: podDiskOf(pod, sample?.value) });
@@ -173,7 +171,10 @@ function diskRequestFinder(rows: Rows): (pod: Pod) => RequestSeries | undefined 
     const groups = new NameMap<Sample[]>();
     for (const sample of samples) {
       const { [keys.namespace]: namespace, [keys.pod]: name = '' } = sample.labels;
-      valueAt(groups.within(clusterOf(sample, keys), namespace), name, () => []).push(sample);
+      groups
+        .within(clusterOf(sample, keys), namespace)
+        .getOrInsertComputed(name, () => [])
+        .push(sample);
     }
     return ({ cluster, namespace, name, uid }: Pod): readonly Sample[] => {
       const named = groups.get(cluster, namespace, name);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { Steps } from '../../../base/foundation/steps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { availableMemory, withheldMemory } from '../../../base/kubelet/headroom.ts';
@@ -108,8 +107,8 @@ export function* buildNodes(
 /** Groups pods by node. Grouping in two levels builds one joined key per node instead of one per pod, which is faster. */
 function seriesByNode(living: readonly PodSeries[], keys: LabelKeys): Map<string, PodSeries[]> {
   const byNode = new Map<string, PodSeries[]>();
-  for (const [cluster, all] of groupBy(living, (series) => clusterOf(series, keys) ?? '')) {
-    for (const [node, nodeSeries] of groupBy(all, ({ labels }) => labels[keys.node] ?? '')) {
+  for (const [cluster, all] of Map.groupBy(living, (series) => clusterOf(series, keys) ?? '')) {
+    for (const [node, nodeSeries] of Map.groupBy(all, ({ labels }) => labels[keys.node] ?? '')) {
       byNode.set(joinKey(cluster, node), nodeSeries);
     }
   }
@@ -148,7 +147,7 @@ type Rows = Pick<CollectedInput, 'samples' | 'keys'>;
 /** Maps short host names to node names, except for short names that several nodes share. */
 function nodesByShortName({ samples, keys }: Rows): Map<string, string> {
   const nodeOf = ({ labels }: Sample): string => labels[keys.node] ?? '';
-  const groups = groupBy(samples, (one) => joinKey(clusterOf(one, keys), shortHostName(nodeOf(one))));
+  const groups = Map.groupBy(samples, (one) => joinKey(clusterOf(one, keys), shortHostName(nodeOf(one))));
   const names = new Map<string, string>();
   for (const [key, groupSamples] of groups) {
     const [node, ...others] = new Set(groupSamples.map(nodeOf));

@@ -1,4 +1,3 @@
-import { valueAt } from '../../../base/foundation/maps.ts';
 import type { Steps } from '../../../base/foundation/steps.ts';
 import type { Labels, Sample } from '../../../base/prometheus/client.ts';
 import type { InputId } from '../../inputs/catalogue/catalogue.ts';
@@ -131,7 +130,7 @@ export function* gatherPods({ rows }: CollectedInputs): Steps<PodSeries[]> {
   const clusters = new Map<string, ClusterPods>();
   const createPods = (): ClusterPods => ({ byUid: new Map(), byName: new Map() });
   const podsOf = ({ labels }: Sample, { cluster }: LabelKeys): ClusterPods =>
-    valueAt(clusters, cluster === undefined ? '' : (labels[cluster] ?? ''), createPods);
+    clusters.getOrInsertComputed(cluster === undefined ? '' : (labels[cluster] ?? ''), createPods);
   const isClassKnown = rows.pods.samples[0]?.labels.qos_class !== undefined;
   for (const id of ['pods', ...Object.keys(takers)] as InputId[]) {
     if (id === 'pod_qos' && isClassKnown) continue;
@@ -153,7 +152,7 @@ export function* gatherPods({ rows }: CollectedInputs): Steps<PodSeries[]> {
 function addPod({ byUid, byName }: ClusterPods, labels: Labels, keys: LabelKeys): void {
   const { [keys.namespace]: namespace, [keys.pod]: name, [keys.uid]: uid } = labels;
   if (namespace === undefined || name === undefined) return;
-  const names = valueAt(byName, namespace, () => new Map<string, PodSeries>());
+  const names = byName.getOrInsertComputed(namespace, () => new Map<string, PodSeries>());
   const pod = new PodSeries(labels, uid, names.get(name));
   names.set(name, pod);
   if (uid !== undefined) byUid.set(uid, pod);

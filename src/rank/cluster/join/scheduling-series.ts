@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import type { Taint } from '../../../base/kubernetes/scheduling-rules.ts';
 import { statePrefix } from '../../../base/kubernetes/scheduling-rules.ts';
@@ -13,7 +12,7 @@ function byNode({
   samples,
   keys,
 }: Pick<CollectedInput, 'samples' | 'keys'>): ReadonlyMap<string, readonly Sample[]> {
-  return groupBy(samples, (sample) => joinKey(clusterOf(sample, keys), sample.labels[keys.node]));
+  return Map.groupBy(samples, (sample) => joinKey(clusterOf(sample, keys), sample.labels[keys.node]));
 }
 
 function taintsOf(samples: readonly Sample[] = []): readonly Taint[] {
@@ -78,7 +77,7 @@ export function schedulingWithCpu({ keys, allocatable, requests }: CpuSamples): 
   if (requests.length === 0) return restrictionScheduling;
   const isCpu = ({ labels: { resource = 'cpu' } }: Sample): boolean => resource === 'cpu';
   const cores = new Map(requests.filter(isCpu).map((sample) => [generationKey(sample, keys), sample.value]));
-  const devices = groupBy(
+  const devices = Map.groupBy(
     requests.filter((sample) => !isCpu(sample)),
     (sample) => generationKey(sample, keys),
   );

@@ -1,5 +1,3 @@
-import { valueAt } from '../../../base/foundation/maps.ts';
-
 /** Undefined counts as '', as in `joinKey`. */
 type Part = string | undefined;
 
@@ -16,7 +14,10 @@ export class NameMap<Value> {
 
   /** Returns the map of one namespace, so that the caller can add values. Creates the map if it is missing. */
   within(cluster: Part, namespace: Part): Map<string, Value> {
-    const namespaces = valueAt(this.#clusters, cluster ?? '', () => new Map<string, Map<string, Value>>());
-    return valueAt(namespaces, namespace ?? '', () => new Map<string, Value>());
+    const namespaces = this.#clusters.getOrInsertComputed(
+      cluster ?? '',
+      () => new Map<string, Map<string, Value>>(),
+    );
+    return namespaces.getOrInsertComputed(namespace ?? '', () => new Map<string, Value>());
   }
 }

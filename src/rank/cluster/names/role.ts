@@ -3,7 +3,6 @@
  * Pods without a lasting owner can form a group, named `key=value`.
  */
 // cspell:ignore Flink aeiou
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { oneTemplateKinds } from '../../inputs/workloads/owner-kinds.ts';
 
 /** Separates the owner from the role. No Kubernetes object that owns pods has a colon in its name. */
@@ -82,8 +81,8 @@ interface Sibling {
  */
 export function rolesOfSiblings(pods: Iterable<Sibling>): Map<string, string> {
   const roles = new Map<string, string>();
-  for (const siblings of groupBy(pods, ({ workload }) => workload).values()) {
-    const holders = groupBy(
+  for (const siblings of Map.groupBy(pods, ({ workload }) => workload).values()) {
+    const holders = Map.groupBy(
       siblings.flatMap(({ containers }) => containers),
       (name) => name,
     );

@@ -1,5 +1,4 @@
 /** How users name a workload: `api`, `deploy/api`, `shop/api` or `shop/Deployment/api`. */
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { familyNameOf } from './generated-name.ts';
 import { hasRole, ownerNameOf } from './role.ts';
 
@@ -131,10 +130,15 @@ export function afterCluster(text: string, cluster: Searched['cluster']): string
 export function searchMatcher(text: string): (subject: Searched) => boolean {
   const whole = text.trim().toLowerCase();
   const matchers = new Map<string, Matcher>();
+  // The page runs this too, and its oldest browsers lack `getOrInsertComputed`.
+  const matcherOf = (part: string): Matcher => {
+    const matcher = matchers.get(part) ?? workloadMatcher(part);
+    matchers.set(part, matcher);
+    return matcher;
+  };
   const has = (subject: Searched, part: string | undefined): boolean =>
     part !== undefined &&
-    (`${subject.namespace}/${subject.name}`.toLowerCase().includes(part) ||
-      valueAt(matchers, part, () => workloadMatcher(part))(subject));
+    (`${subject.namespace}/${subject.name}`.toLowerCase().includes(part) || matcherOf(part)(subject));
   return (subject) => has(subject, whole) || has(subject, afterCluster(whole, subject.cluster));
 }
 

@@ -1,6 +1,5 @@
 /** What ResourceQuotas and LimitRanges allow of memory in a namespace. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { parseQuantity, quantityOfBytes } from '../../../base/foundation/quantity.ts';
 import type { ResourceList } from '../../../base/kubelet/pod-spec.ts';
 import type { QuotaScope } from '../../../base/kubernetes/namespace-policies.ts';
@@ -60,7 +59,7 @@ export const noBounds: NamespaceBounds = { quotas: [], ranges: [] };
 export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBounds): BoundsLookup {
   const { keys } = quotas;
   const keyOf = (sample: Sample): string => joinKey(clusterOf(sample, keys), sample.labels[keys.namespace]);
-  const [quotasByKey, rangesByKey] = [groupBy(quotas.samples, keyOf), groupBy(ranges.samples, keyOf)];
+  const [quotasByKey, rangesByKey] = [Map.groupBy(quotas.samples, keyOf), Map.groupBy(ranges.samples, keyOf)];
   return ({ cluster, namespace }) => {
     const key = joinKey(cluster, namespace);
     const quotaSamples = quotasByKey.get(key) ?? [];
@@ -76,7 +75,7 @@ export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBoun
               labels.type === 'used' && labels.resourcequota === name && labels.resource === resource,
           )?.value,
         })),
-      ranges: [...groupBy(rangesByKey.get(key) ?? [], ({ labels }) => labels.limitrange ?? '')].map(
+      ranges: [...Map.groupBy(rangesByKey.get(key) ?? [], ({ labels }) => labels.limitrange ?? '')].map(
         ([name, samples]) => ({ name, limits: limitsIn(samples) }),
       ),
     };
@@ -86,7 +85,7 @@ export function boundsFromSeries({ quotas, limit_maxima: ranges }: CollectedBoun
 /** Rebuilds the entries of one LimitRange from its samples. */
 function limitsIn(samples: readonly Sample[]): LimitRange['limits'] {
   const valid = samples.filter(({ value }) => value >= 0 && value <= Number.MAX_SAFE_INTEGER);
-  return [...groupBy(valid, ({ labels }) => labels.type ?? '')].map(([type, typeSamples]) => {
+  return [...Map.groupBy(valid, ({ labels }) => labels.type ?? '')].map(([type, typeSamples]) => {
     const amountOf = (constraint: string): ResourceList => {
       const value = typeSamples.find(({ labels }) => labels.constraint === constraint)?.value;
       if (value === undefined) return {};

@@ -1,5 +1,4 @@
 /** What ties the pods of a cluster to nodes, apart from room: volumes, disruption budgets, and the rules in their specs. */
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { ClosedBudget, PodRules } from '../../../base/kubernetes/constraint-objects.ts';
 import type { LabelMap } from '../../../base/kubernetes/scheduling-rules.ts';
 import type { Labels, Sample } from '../../../base/prometheus/client.ts';
@@ -48,7 +47,7 @@ export function constraintsInSeries(
   keys: LabelKeys,
   offNodeDrivers?: readonly string[],
 ): ConstraintsByCluster {
-  const byCluster = groupBy(samples, (sample) => clusterOf(sample, keys) ?? '');
+  const byCluster = Map.groupBy(samples, (sample) => clusterOf(sample, keys) ?? '');
   return new Map(
     [...byCluster].map(([cluster, clusterSamples]) => [
       cluster,
@@ -70,7 +69,7 @@ function constraintsOfCluster(
   const bound = rows('claim').filter(({ volumename }) => volumename);
   const sources = new Map(rows('volume').map((labels) => [labels.persistentvolume ?? '', labels]));
   const nodeOfPod = new Map(rows('node').map((labels) => [podOf(labels), labels[keys.node]]));
-  const mountsOfClaim = groupBy(mounts, claimOf);
+  const mountsOfClaim = Map.groupBy(mounts, claimOf);
   function volumeOf(name = '', ownMounts: readonly Labels[] = []): ClaimedVolume {
     const source = sources.get(name) ?? {};
     const driver = driverOf(source);
@@ -83,7 +82,7 @@ function constraintsOfCluster(
   // of storage classes, and none of a bound claim.
   const areClaimsShown = mounts.length > 0 || (rows('storage_class').length > 0 && bound.length === 0);
   const claims = new Map(
-    [...groupBy(mounts, podOf)].map(([pod, podMounts]) => [pod, podMounts.map(claimOf)]),
+    [...Map.groupBy(mounts, podOf)].map(([pod, podMounts]) => [pod, podMounts.map(claimOf)]),
   );
   const volumes = new Map<string, ClaimedVolume>();
   for (const labels of bound)

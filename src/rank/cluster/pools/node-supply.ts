@@ -1,6 +1,5 @@
 /** Today's nodes are not all possible nodes: pools scale, also from zero, and some platforms make a node for each pod. */
 import { gibibyte } from '../../../base/foundation/byte-units.ts';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { joinKey } from '../names/keys.ts';
 import type { EmptyPool, Node, PastNodes } from '../nodes/cluster.ts';
 import { type Lifetime, looksAutoscaled } from './on-demand.ts';
@@ -34,7 +33,7 @@ function gotLabels(alike: readonly NodeLife[]): boolean {
 /** Returns the pool of each node. A node that left before labels were exported joins the only pool that has nodes like it. */
 export function poolsOfLives(lives: readonly NodeLife[]): ReadonlyMap<NodeLife, string> {
   const pools = new Map<NodeLife, string>();
-  for (const alike of groupBy(lives, (life) => joinKey(life.cluster, guessedPoolOf(life))).values()) {
+  for (const alike of Map.groupBy(lives, (life) => joinKey(life.cluster, guessedPoolOf(life))).values()) {
     const labels = new Set(alike.flatMap(({ traits }) => traits?.label || []));
     const isClear = labels.size === 1 && gotLabels(alike);
     const [onlyLabel] = isClear ? labels : [];
@@ -47,7 +46,7 @@ export type PastNodesLookup = (node: Pick<Node, 'cluster' | 'name'>) => PastNode
 
 /** Decides for each pool whether its nodes come on demand. */
 export function pastNodesLookup(lives: readonly NodeLife[]): PastNodesLookup {
-  const clusters = [...groupBy(lives, ({ cluster }) => cluster ?? '')];
+  const clusters = [...Map.groupBy(lives, ({ cluster }) => cluster ?? '')];
   const found = new Map(clusters.map(([cluster, clusterLives]) => [cluster, summarize(clusterLives)]));
   return ({ cluster = '', name }) => found.get(cluster)?.(name);
 }
@@ -61,7 +60,7 @@ function summarize(lives: readonly NodeLife[]): (name: string) => PastNodes | un
   const gone = lives.filter(({ lastHour }) => lastHour < last);
   const pools = poolsOfLives(lives);
   // An autoscaler may choose among sizes, so without a label, the size doesn't tell pools apart here.
-  const groups = groupBy(lives, (life) =>
+  const groups = Map.groupBy(lives, (life) =>
     pools.get(life) === guessedPoolOf(life)
       ? joinKey('', poolNameOf({ ...traitsOf(life), capacityBytes: undefined }))
       : (pools.get(life) ?? ''),
@@ -72,7 +71,7 @@ function summarize(lives: readonly NodeLife[]): (name: string) => PastNodes | un
   // Nodes that came and went before labels were exported may belong to any pool with nodes like them. So all those pools count as
   // autoscaled, unless one of them is already known to scale.
   const proven = new Set(known.flat().filter(({ traits }) => traits?.label));
-  const possible = [...groupBy(lives, guessedPoolOf).values()].filter(
+  const possible = [...Map.groupBy(lives, guessedPoolOf).values()].filter(
     (alike) => gotLabels(alike) && !alike.some((life) => proven.has(life)) && scales(alike),
   );
   const growing = [...known, ...possible];

@@ -1,6 +1,5 @@
 /** Finds the pods of a workload by their names, because series of usage have no owner. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { longestPrefix } from '../names/generated-name.ts';
 import { joinKey } from '../names/keys.ts';
 import { ownerNameOf } from '../names/role.ts';
@@ -33,7 +32,7 @@ export function prefixLookup(
   all: readonly WorkloadKey[],
   familyOf?: (workload: WorkloadKey) => WorkloadKey | undefined,
 ): PrefixLookup {
-  const byNamespace = groupBy(
+  const byNamespace = Map.groupBy(
     all.map((workload) => ({ workload, prefix: prefixOf(workload) })),
     ({ workload }) => namespaceOf(workload),
   );

@@ -4,7 +4,6 @@
  * A removed label counts for up to two more hours, so that a gap in its series doesn't reroute an alert.
  */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { joinKey } from '../names/keys.ts';
 import type { WorkloadKey } from '../pods/pod.ts';
@@ -44,5 +43,5 @@ export function isOptedOut({ optOuts }: OwnerLabels, workload: WorkloadKey): boo
 
 /** A tie goes to the first in the alphabet, so that replicas of the service agree. */
 export function commonestValue(values: readonly string[]): string | undefined {
-  return sortBy([...groupBy(values.toSorted(), String)], ([, same]) => -same.length)[0]?.[0];
+  return sortBy([...Map.groupBy(values.toSorted(), String)], ([, same]) => -same.length)[0]?.[0];
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { PodSpec } from '../../../base/kubelet/pod-spec.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import type { PrometheusError } from '../../../base/prometheus/failures.ts';
@@ -42,7 +41,7 @@ export function joinWorkloadFacts(collected: CollectedReview, pods: readonly Pod
   const keyOf = (sample: Sample, label: string): string =>
     joinKey(clusterOf(sample, keys), sample.labels[label]);
   const cpu = new Map(rows.node_cpu.samples.map((sample) => [keyOf(sample, keys.node), sample.value]));
-  const defaults = groupBy(rows.limit_ranges.samples, (sample) => keyOf(sample, keys.namespace));
+  const defaults = Map.groupBy(rows.limit_ranges.samples, (sample) => keyOf(sample, keys.namespace));
   const created = new Map(rows.pod_ages.samples.map((one) => [generationKey(one, keys), one.value * 1000]));
   const missingIn = missingLookup(collected);
   return {
@@ -88,7 +87,10 @@ function specLookup({ rows }: CollectedReview, missingIn: MissingLookup): (pod: 
   if (rows.containers.samples.length === 0) return () => undefined;
   const { keys } = rows.containers;
   const samples = new Map(
-    containerInputIds.map((id) => [id, groupBy(rows[id].samples, (sample) => generationKey(sample, keys))]),
+    containerInputIds.map((id) => [
+      id,
+      Map.groupBy(rows[id].samples, (sample) => generationKey(sample, keys)),
+    ]),
   );
   return (pod) => {
     const { cluster, namespace, name, uid } = pod;

@@ -1,4 +1,3 @@
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import type { OwnerInputs } from '../../inputs/workloads/owner-inputs.ts';
 import { addedLabels } from '../../inputs/workloads/role-inputs.ts';
@@ -67,12 +66,14 @@ export function workloadLookup({ rows }: OwnerInputs): (pod: Pick<Sample, 'label
       (ownedKind, owned) => owners[ownedKind].get(cluster, namespace, owned),
       traits,
     );
-    return top.kind === kind ? valueAt(shared, joinKey(cluster, namespace, kind, top.name), () => top) : top;
+    return top.kind === kind
+      ? shared.getOrInsertComputed(joinKey(cluster, namespace, kind, top.name), () => top)
+      : top;
   };
 }
 
 function containerRoles({ containers = [], keys }: OwnerInputs['rows']['pods']): ReadonlyMap<string, string> {
-  const pods = [...groupBy(containers, (sample) => podKey(sample, keys) ?? '')].map(([key, samples]) => {
+  const pods = [...Map.groupBy(containers, (sample) => podKey(sample, keys) ?? '')].map(([key, samples]) => {
     const [{ labels }] = samples as [Sample];
     const { created_by_kind: kind = '', created_by_name: owner = '', [keys.pod]: name = '' } = labels;
     const workload = joinKey(

@@ -1,5 +1,4 @@
 /** Finds the pods that the sources may disagree about. It uses the results that every refresh has, and sends no query. */
-import { valueAt } from '../../../base/foundation/maps.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import type { LabelKeys } from '../queries/scope.ts';
 import type { CollectedInputs } from '../refresh/collect.ts';
@@ -22,7 +21,7 @@ export function findSuspects({ rows }: CollectedInputs): Suspects {
   const unclaimed = new Map<string, Set<string>>();
   const namesAround = ({ labels }: Sample, { cluster, namespace }: LabelKeys): Set<string> => {
     const key = cluster === undefined ? labels[namespace] : `${labels[cluster]}/${labels[namespace]}`;
-    return valueAt(unclaimed, key ?? '', () => new Set());
+    return unclaimed.getOrInsertComputed(key ?? '', () => new Set());
   };
   for (const sample of pod_usage.samples)
     namesAround(sample, pod_usage.keys).add(sample.labels[pod_usage.keys.pod] ?? '');

@@ -3,7 +3,6 @@
  * cluster label, it looks within each name: in Google's store, two clusters named `prod` differ in `location` or `project_id`.
  */
 import { targetLabel, usualClusterLabels } from '../../../base/config/cluster-selector.ts';
-import { groupBy as groupRows } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { countBy, groupBy, labelList } from '../../../base/prometheus/promql.ts';
@@ -36,7 +35,7 @@ export async function findUnusualClusters(
   const origins = await ask(
     `group without (${labelList([keys.node, ...nodeFacts])}) (${series(scope, 'kube_node_info')})`,
   );
-  const candidates = [...groupRows(origins, clusterIn)]
+  const candidates = [...Map.groupBy(origins, clusterIn)]
     .flatMap(([name, own]) => differingLabels(own, keys.cluster === undefined ? undefined : name))
     .sort((a, b) => a.values.length - b.values.length || compareText(a.label, b.label));
   const found: MixedClusters[] = [];

@@ -1,6 +1,5 @@
 /** The list of what was read and what is unchecked, as `check`, the status and a review's JSON show it. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import { type FactId, factCatalogue, factIds, type Unchecked } from './catalogue.ts';
@@ -65,7 +64,7 @@ export function apiHint(rows: readonly FactRow[]): string | undefined {
 
 /** One text for each reason, with its effect and its step. */
 export function uncheckedTexts(unchecked: readonly Unchecked[]): string[] {
-  return [...groupBy(unchecked, ({ reason }) => reason).values()]
+  return [...Map.groupBy(unchecked, ({ reason }) => reason).values()]
     .flatMap(factRows)
     .flatMap((row) =>
       row.state === 'read' ? [] : `${row.reason}${placeOf(row)}. ${row.effect} To fix this, ${row.step}.`,

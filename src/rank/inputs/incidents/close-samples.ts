@@ -1,5 +1,4 @@
 /** Every sample of a node and its pods around an eviction, at the time when it was taken. */
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
 import { maxBy, oneOf, withLabel } from '../../../base/prometheus/promql.ts';
 import { rangeUntil } from '../../../base/prometheus/range-until.ts';
@@ -59,7 +58,7 @@ export async function collectCloseSamples(
       read(sources.map(({ selector }) => selector(narrow(scope, [oneOf(keys.pod, some)])))),
     ),
   ]);
-  const byName = groupBy(ofPods, ({ labels }) => `${labels[keys.namespace]}/${labels[keys.pod]}`);
+  const byName = Map.groupBy(ofPods, ({ labels }) => `${labels[keys.namespace]}/${labels[keys.pod]}`);
   return {
     node: samplesIn(ofNode),
     pods: new Map([...byName].map(([name, podRows]) => [name, samplesIn(podRows)])),

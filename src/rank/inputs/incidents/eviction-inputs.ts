@@ -1,5 +1,4 @@
 import pLimit from 'p-limit';
-import { groupBy as groupItems } from '../../../base/foundation/maps.ts';
 import { formatDuration, hourAt, hourMs, minuteMs } from '../../../base/foundation/time.ts';
 import type { Sample, Series } from '../../../base/prometheus/client.ts';
 import { groupBy, labelList, maxBy, oneOf, overRange } from '../../../base/prometheus/promql.ts';
@@ -256,7 +255,7 @@ async function counterNodes(
   );
   const cluster = ksm.cluster ?? '';
   const byHost = [ksm.node, 'internal_ip'].map((label) =>
-    groupItems(
+    Map.groupBy(
       nodes.filter(({ labels }) => label in labels),
       ({ labels }) => labels[label] ?? '',
     ),
@@ -277,7 +276,7 @@ function periodsAround(
   changes: readonly { readonly node: string; readonly atMs: number }[],
   nowMs: number,
 ): readonly Period[] {
-  const hours = groupItems(
+  const hours = Map.groupBy(
     changes.toSorted((a, b) => a.atMs - b.atMs),
     ({ atMs }) => String(Math.floor(atMs / hourMs)),
   );
@@ -294,7 +293,7 @@ function withScrapes(
   periods: readonly PeriodInputs[],
   field: 'counters' | 'starts',
 ): readonly Series[] {
-  const scrapes = groupItems(
+  const scrapes = Map.groupBy(
     periods.flatMap((period) => period[field]),
     ({ labels }) => JSON.stringify(labels),
   );

@@ -3,7 +3,6 @@
  * phase Failed, so these queries find the pods that may have been killed.
  */
 
-import { groupBy as groupItems } from '../../../base/foundation/maps.ts';
 import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { groupBy, labelMatcher, maxBy, oneOf } from '../../../base/prometheus/promql.ts';
@@ -63,7 +62,7 @@ export async function askUnexplainedFailures(question: HoursQuestion, ofPods: Qu
   // A failed pod can stay listed for months. The hour before shows which ones had failed earlier.
   const searched = { ...hours, first: hours.first - 1 };
   const rows = await askHours(failedPods, { ...question, scope: ofPods, hours: searched });
-  const failures = [...groupItems(rows, keyOf).values()]
+  const failures = [...Map.groupBy(rows, keyOf).values()]
     .map((parts) => ({
       labels: parts[0]?.labels ?? {},
       value: Math.min(...parts.flatMap((part) => part.hours.slice(0, 1))),

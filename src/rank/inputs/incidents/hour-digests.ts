@@ -8,7 +8,6 @@
  * whole scrapes, whole pods or whole kinds, and so changes one of them.
  */
 import { createHash } from 'node:crypto';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { withLabel } from '../../../base/prometheus/promql.ts';
 import { specQuery } from '../ledger/spec-inputs.ts';
@@ -102,7 +101,7 @@ function probesOf({ usage, share }: DigestQuestion): readonly Probe[] {
 async function askProbe(probe: Probe, question: HoursQuestion): Promise<[string, HourlyTotal][]> {
   const rows = await askHours({ ...probe, id: 'history_check' }, question);
   return [
-    ...groupBy(rows, ({ labels }) =>
+    ...Map.groupBy(rows, ({ labels }) =>
       JSON.stringify([labels.probe, labels.spec_part, labels.resource, labels.trait]),
     ),
   ]

@@ -2,7 +2,6 @@
  * Narrows the search for OOM kills to a few nodes and hours. cAdvisor counts kills for each cgroup, so searching its counters costs several
  * times as much as reading all usage. node-exporter counts them for each node, and shows when a node had none.
  */
-import { groupBy as groupItems, valueAt } from '../../../base/foundation/maps.ts';
 import { hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { groupBy, labelList, overRange } from '../../../base/prometheus/promql.ts';
 import { oomEventsMetric } from '../ledger/sizing-inputs.ts';
@@ -32,7 +31,9 @@ const triedNodes = 3;
 export function createKillNodeFinder({ client, scope }: Backend): KillNodeFinder {
   const answers = new Map<string, ReturnType<KillNodeFinder>>();
   return (period) =>
-    valueAt(answers, `${period.sinceMs} ${period.timeMs}`, () => findNodes({ client, scope, ...period }));
+    answers.getOrInsertComputed(`${period.sinceMs} ${period.timeMs}`, () =>
+      findNodes({ client, scope, ...period }),
+    );
 }
 
 /** The hosts whose kernel was counting before the range and at its end, without a kill or a reboot in between. */
@@ -56,7 +57,7 @@ async function findNodes(question: Question & Period): ReturnType<KillNodeFinder
   const nameOf = ({ labels }: HourlySeries): string => labels[ksm.node] ?? '';
   const hosts = await ask(quietHostsQuery);
   if (hosts.length === 0) return undefined;
-  const byHost = groupItems(hosts, (host) => `${clusterOf(host)}/${host.labels.nodename}`);
+  const byHost = Map.groupBy(hosts, (host) => `${clusterOf(host)}/${host.labels.nodename}`);
   const isQuiet = (node: HourlySeries, hour: number): boolean =>
     [nameOf(node), shortHostName(nameOf(node))].some((name) =>
       byHost.get(`${clusterOf(node)}/${name}`)?.some((host) => host.hours.includes(hour)),
@@ -67,7 +68,7 @@ async function findNodes(question: Question & Period): ReturnType<KillNodeFinder
   const everOthers = nodes.filter((node) => node.hours.some((hour) => !isQuiet(node, hour)));
   if (2 * everOthers.length >= nodes.length) return undefined;
   // While kube-state-metrics was down, the nodes with a kill are unknown.
-  const clusters = [...groupItems(nodes, clusterOf).values()];
+  const clusters = [...Map.groupBy(nodes, clusterOf).values()];
   for (let hour = hours.first + 1; hour < hours.last; hour++)
     if (clusters.some((all) => !all.some((node) => node.hours.includes(hour)))) return undefined;
 

@@ -1,7 +1,6 @@
 /** Searches for the times at which containers were OOM-killed. */
 
 import pLimit from 'p-limit';
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { formatDuration, hourAt, hourMs } from '../../../base/foundation/time.ts';
 import type { Labels, Series } from '../../../base/prometheus/client.ts';
@@ -158,7 +157,7 @@ async function partsOfSearch(
   const byHour = new Map<number, Set<string>>();
   for (const { labels, timesMs } of rows)
     for (const atMs of timesMs)
-      valueAt(byHour, Math.round(atMs / hourMs), () => new Set()).add(labels[keys.pod] ?? '');
+      byHour.getOrInsertComputed(Math.round(atMs / hourMs), () => new Set()).add(labels[keys.pod] ?? '');
   const periods: { afterMs: number; untilMs: number; readonly names: readonly string[] }[] = [];
   for (let hour = first; hour <= last; hour++) {
     const hourNames = [...(byHour.get(hour) ?? [])].sort(compareText);

@@ -6,7 +6,6 @@
  * read if that difference is large or unknown, as in a pod that started or ended, or if the peak is near its limit.
  */
 
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { formatDuration, hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { nearRatio } from '../../../base/kubelet/kill-cause.ts';
 import type { Labels, Sample } from '../../../base/prometheus/client.ts';
@@ -121,11 +120,13 @@ export function deriveContainerPeaks(
     }
     const surplusBytes = Math.max(0, Math.min(...edges.map(({ value }) => value)));
     for (const { labels, hours, values } of peaks)
-      valueAt(derivedByName, name, () => []).push({
-        labels: { ...labels, [cadvisor.container]: container },
-        hours,
-        values: values.map((bytes) => Math.max(0, bytes - surplusBytes)),
-      });
+      derivedByName
+        .getOrInsertComputed(name, () => [])
+        .push({
+          labels: { ...labels, [cadvisor.container]: container },
+          hours,
+          values: values.map((bytes) => Math.max(0, bytes - surplusBytes)),
+        });
   }
   // A query by name also returns the pods of that name in other namespaces.
   const derived = [...derivedByName].flatMap(([name, rows]) => (otherNames.has(name) ? [] : rows));
@@ -136,7 +137,7 @@ function byPod<Row extends { readonly labels: Labels }>(
   rows: readonly Row[],
   { cluster = '', namespace, pod }: LabelKeys,
 ): ReadonlyMap<string, readonly Row[]> {
-  return groupBy(rows, ({ labels }) => `${labels[cluster] ?? ''}/${labels[namespace]}/${labels[pod]}`);
+  return Map.groupBy(rows, ({ labels }) => `${labels[cluster] ?? ''}/${labels[namespace]}/${labels[pod]}`);
 }
 
 /** Returns the name of the pod's only container, unless several pods had the name, or the peak is near a limit. */

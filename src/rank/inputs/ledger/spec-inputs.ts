@@ -1,7 +1,5 @@
 /** The specs of the pods in each hour of the ledger: containers, requests and limits. */
 
-import { groupBy as groupRows } from '../../../base/foundation/maps.ts';
-import { extend } from '../../../base/foundation/objects.ts';
 import { formatDuration, type HourRange, hourAt, hourMs, minuteMs } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { PrometheusError } from '../../../base/prometheus/failures.ts';
@@ -159,9 +157,9 @@ async function askEndedSpecs(
   const { scope } = question;
   const keys = scope.labels.ksm;
   // The label is added here, because Prometheus would add it again at each step.
-  const pods = (await listPods(question)).map((pod) => ({
+  const pods = (await listPods(question)).map((pod): typeof pod => ({
     ...pod,
-    labels: extend(pod.labels, { spec_part: 'pod' }),
+    labels: { ...pod.labels, spec_part: 'pod' },
   }));
   if (pods.length === 0) return [];
   // Without a uid, the containers of a name may be those of several pods.
@@ -171,7 +169,7 @@ async function askEndedSpecs(
     hasUids ? askPeriod(question, pods, podPeaks !== undefined) : [],
     podPeaks?.catch(() => []),
   ]);
-  const peaksByPod = groupRows(peaks ?? [], (one) => fullName(one, scope.labels.cadvisor));
+  const peaksByPod = Map.groupBy(peaks ?? [], (one) => fullName(one, scope.labels.cadvisor));
   const { steady, changing } = spreadOverHours(pods, parts, keys, (pod, own) =>
     suggestsResize(pod, own, peaksByPod.get(fullName(pod, keys)) ?? [], question.hours),
   );
@@ -309,7 +307,7 @@ function spreadOverHours(
   keys: LabelKeys,
   mayBeResized: (pod: HourlySeries, parts: readonly Sample[]) => boolean,
 ): SpreadSpecs {
-  const byUid = groupRows(parts, ({ labels }) => labels[keys.uid] ?? '');
+  const byUid = Map.groupBy(parts, ({ labels }) => labels[keys.uid] ?? '');
   const changing = new Set((byUid.get('') ?? []).map(({ labels }) => labels[keys.pod] ?? ''));
   const steady: HourlySeries[] = [];
   for (const pod of pods) {
@@ -387,7 +385,7 @@ export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Pro
     ask(atStep(hours.first), atStep(hours.last - 1), stepHours * hourMs),
     ask(lastMs, lastMs, hourMs),
   ]);
-  const bySeries = groupRows(
+  const bySeries = Map.groupBy(
     answers.flatMap(({ rows }) => rows),
     ({ labels }) => JSON.stringify(labels),
   );

@@ -18,7 +18,6 @@
 import { describeError } from '../../../base/foundation/errors.ts';
 import { asHeavyWork, isHeavyWorkDeferred } from '../../../base/foundation/heavy-work.ts';
 import type { Logger } from '../../../base/foundation/logger.ts';
-import { valueAt } from '../../../base/foundation/maps.ts';
 import type { PrometheusClient } from '../../../base/prometheus/client.ts';
 import { isCanceled, PrometheusError } from '../../../base/prometheus/failures.ts';
 import type { Question } from '../queries/ask-in-parts.ts';
@@ -212,7 +211,7 @@ export function createExtraRunner(service?: ServiceSettings): ExtraRunner {
   }
 
   function slotOf<Context>(extra: Extra<unknown, Context>, question: Question, context: Context): Slot {
-    return valueAt(slots, extra, (): Slot => {
+    return slots.getOrInsertComputed(extra, (): Slot => {
       const client = service?.createClient();
       return {
         client,

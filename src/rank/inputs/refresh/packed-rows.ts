@@ -1,5 +1,4 @@
 /** Keeps the samples of an input as columns, which take a fraction of the memory of one object each. */
-import { valueAt } from '../../../base/foundation/maps.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import type { CollectedInput } from './collect.ts';
 
@@ -14,7 +13,7 @@ export function packInput({ samples, ...input }: CollectedInput): PackedInput {
   const createColumn = (): undefined[] => new Array(samples.length);
   samples.forEach(({ labels, value }, i) => {
     values[i] = value;
-    for (const label in labels) valueAt(columns, label, createColumn)[i] = labels[label];
+    for (const label in labels) columns.getOrInsertComputed(label, createColumn)[i] = labels[label];
   });
   return { ...input, columns, values };
 }

@@ -1,5 +1,4 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { extend } from '../../../base/foundation/objects.ts';
 import { finishInTurns, type Steps } from '../../../base/foundation/steps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import type { Sample, SharedNames } from '../../../base/prometheus/client.ts';
@@ -139,7 +138,7 @@ function joinClasses({ pods, pod_qos }: PodRows): PodRows {
   const { uid } = pods.keys;
   const classes = new Map(pod_qos.samples.map(({ labels }) => [labels[uid], labels.qos_class]));
   const samples = pods.samples.map(({ labels, value }) => ({
-    labels: extend(labels, { qos_class: classes.get(labels[uid]) ?? '' }),
+    labels: { ...labels, qos_class: classes.get(labels[uid]) ?? '' },
     value,
   }));
   const classed = samples.filter(({ labels }) => labels.qos_class !== '');

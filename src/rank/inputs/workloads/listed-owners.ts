@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import type { QueryScope } from '../queries/scope.ts';
 
@@ -25,7 +24,7 @@ export async function withListedOwners(
   const wanted = new Set(jobNames);
   const listed = (jobs.objects ?? []).filter(({ name }) => wanted.has(name));
   const known = new Set(listed.map(({ namespace, name }) => `${namespace}/${name}`));
-  const byName = groupBy(cronJobs.objects ?? [], ({ name }) => name);
+  const byName = Map.groupBy(cronJobs.objects ?? [], ({ name }) => name);
   return [
     ...listed.flatMap(({ namespace, name, owner }) =>
       owner ? rowOf(namespace, name, owner.kind, owner.name) : [],

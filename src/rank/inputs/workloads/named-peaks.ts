@@ -1,6 +1,5 @@
 /** Asks about pods by their names. It asks for a week of peaks at a time, because managed stores limit a query's range. */
 
-import { groupBy, valueAt } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { formatDuration } from '../../../base/foundation/time.ts';
 import type { Series } from '../../../base/prometheus/client.ts';
@@ -149,14 +148,14 @@ function matchersOf(
   { namespace, pod }: LabelKeys,
   queryOf: (matcher: string) => string,
 ): string[][] {
-  const [commonEnd = '.*'] = [...groupBy(wanted, ({ end }) => end)]
+  const [commonEnd = '.*'] = [...Map.groupBy(wanted, ({ end }) => end)]
     .sort((a, b) => b[1].length - a[1].length)
     .map(([end]) => end);
   const mostBytes = namesBytesFor(queryOf);
-  const byText = groupBy(wanted, (one) => `${one.namespace}/${one.prefix}`);
+  const byText = Map.groupBy(wanted, (one) => `${one.namespace}/${one.prefix}`);
   return chunksOf([...byText.keys()].sort(compareText), mostBytes).map((texts) => {
     const some = texts.flatMap((text) => byText.get(text) ?? []);
-    const patterns = [...groupBy(some, ({ end }) => (end === commonEnd ? end : '.*'))].map(
+    const patterns = [...Map.groupBy(some, ({ end }) => (end === commonEnd ? end : '.*'))].map(
       ([end, all]) => `(?:${[...new Set(all.map(({ prefix }) => quoteRegex(prefix)))].join('|')})${end}`,
     );
     return [
@@ -169,7 +168,7 @@ function matchersOf(
 export function namesLookup<Names extends NamesInNamespace>(
   wanted: readonly Names[],
 ): (namespace: string | undefined, pod: string | undefined) => readonly Names[] {
-  const byPrefix = groupBy(wanted, ({ namespace, prefix }) => `${namespace}/${prefix}`);
+  const byPrefix = Map.groupBy(wanted, ({ namespace, prefix }) => `${namespace}/${prefix}`);
   const lengths = [...new Set(wanted.map(({ prefix }) => prefix.length))];
   const patterns = new Map<string, RegExp>();
   return (namespace, pod = '') =>
@@ -178,6 +177,6 @@ export function namesLookup<Names extends NamesInNamespace>(
         length > pod.length ? [] : (byPrefix.get(`${namespace}/${pod.slice(0, length)}`) ?? []),
       )
       .filter(({ prefix, end }) =>
-        valueAt(patterns, end, () => endExpression(end)).test(pod.slice(prefix.length)),
+        patterns.getOrInsertComputed(end, () => endExpression(end)).test(pod.slice(prefix.length)),
       );
 }

@@ -1,6 +1,5 @@
 /** What the command and the page say first about the OOM kills of a pod or workload. */
 import { z } from 'zod';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { formatMoment } from '../../../base/foundation/time.ts';
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
 import { killCause } from '../../../base/kubelet/kill-cause.ts';
@@ -38,7 +37,7 @@ export function killLeadOf(
   const others = new Set(
     kills.flatMap(({ container = '' }) => (container === last.container ? [] : container)),
   );
-  const causes = [...groupBy(containerKills, ({ kill = {} }) => killCauseNames[killCause(kill)])].map(
+  const causes = [...Map.groupBy(containerKills, ({ kill = {} }) => killCauseNames[killCause(kill)])].map(
     ([cause, same]) => `${cause} (${same.length})`,
   );
   return {

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { extend } from '../../../base/foundation/objects.ts';
 import { finishAtOnce, type Steps } from '../../../base/foundation/steps.ts';
 import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import {
@@ -77,16 +76,16 @@ function verdictsOn(
   pools: PoolNames = poolNamesOf(capacity),
 ): (ranked: RankedNode) => Verdict {
   const systemUseOf = findSystemUse(nodes);
-  return (ranked: RankedNode) =>
-    extend(signalFacts(ranked), {
-      ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
-      ...outlookFacts(ranked),
-      pool: pools.get(joinKey(ranked.node.cluster, ranked.node.name)),
-      danger: nodeDangerFacts(ranked),
-      firstKilled: kernelVictims(ranked).map(({ namespace, name }) => ({ namespace, pod: name })),
-      nearLimits: nearLimits([ranked]),
-      outsideUse: unusualUseText(systemUseOf(ranked)),
-    });
+  return (ranked: RankedNode) => ({
+    ...signalFacts(ranked),
+    ...(isPast && { sentence: describePast(ranked, worstSignal(ranked).signal) }),
+    ...outlookFacts(ranked),
+    pool: pools.get(joinKey(ranked.node.cluster, ranked.node.name)),
+    danger: nodeDangerFacts(ranked),
+    firstKilled: kernelVictims(ranked).map(({ namespace, name }) => ({ namespace, pod: name })),
+    nearLimits: nearLimits([ranked]),
+    outsideUse: unusualUseText(systemUseOf(ranked)),
+  });
 }
 
 function unusualUseText(use: SystemUse | undefined): string | undefined {
@@ -180,7 +179,8 @@ function nodeRowOf(
   choice: SignalChoice | undefined,
   { isPast }: Snapshot,
 ): Unwritten<NodeRow> {
-  return extend(extend(nodeFacts(ranked), verdict), {
+  return {
+    ...{ ...nodeFacts(ranked), ...verdict },
     ...(choice && chosenFacts(ranked, choice(ranked))),
     ...(choice && isPast && { sentence: describePast(ranked, choice(ranked)) }),
     capacityBytes: ranked.node.capacityBytes,
@@ -192,7 +192,7 @@ function nodeRowOf(
     ...mayGoFirst(ranked),
     qosClasses: countQosClasses(ranked),
     qosOrderInversions: countQosInversions(ranked),
-  });
+  };
 }
 
 function mayGoFirst(ranked: RankedNode): Pick<NodeRow, 'mayGoFirst'> {

@@ -1,7 +1,6 @@
 /** Nodes judged by one chosen signal instead of their worst. */
 
 import { UsageError } from '../../../base/foundation/errors.ts';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
 import { isDiskOrPidSignal, isSignal, SIGNALS, type Signal } from '../../../base/kubelet/threshold.ts';
 import { describeSignal } from '../../../explain/advice/nodes/signal-sentences.ts';
@@ -76,7 +75,7 @@ export function signalGaps(nodes: readonly RankedNode[], choice: SignalChoice): 
       `this source has no usage by pod for ${choice(first)}: use kubectl evictrank on the running cluster, or files of it`,
     );
   }
-  return [...groupBy(gaps, ({ gap }) => gap)].map(
+  return [...Map.groupBy(gaps, ({ gap }) => gap)].map(
     ([gap, affected]) => `${gap} on ${enumerate(affected.map(({ name }) => name))}`,
   );
 }

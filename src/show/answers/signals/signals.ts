@@ -1,7 +1,6 @@
 /** The signals of a node: which is worst, and how much is left of each. */
 
 import { z } from 'zod';
-import { extend } from '../../../base/foundation/objects.ts';
 import { PRESSURE_CONDITIONS } from '../../../base/kubelet/conditions.ts';
 import { DISK_AND_PID_SIGNALS } from '../../../base/kubelet/threshold.ts';
 import { describeWorstSignal } from '../../../explain/advice/nodes/signal-sentences.ts';
@@ -69,7 +68,8 @@ export type SignalFacts = z.infer<z.ZodObject<typeof signalFields>>;
 export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
   const verdict = describeWorstSignal(ranked);
   const isKnown = (signal: RowSignal): boolean => ranked.signals[signal]?.headroom !== undefined;
-  return extend(verdict, {
+  return {
+    ...verdict,
     nextPod: nextPodName(rowOf(ranked, verdict.signal)),
     conditions: ranked.node.conditions,
     signals: rowSignals
@@ -77,7 +77,7 @@ export function signalFacts(ranked: RankedNode): Unwritten<SignalFacts> {
       .map((signal) => nodeSignalOf(ranked, signal)),
     // containerfs is always one of the other two filesystems.
     unknownSignals: rowSignals.filter((signal) => !(isKnown(signal) || signal.startsWith('containerfs.'))),
-  });
+  };
 }
 
 export function nodeSignalOf(ranked: RankedNode, signal: RowSignal): Unwritten<NodeSignal> {

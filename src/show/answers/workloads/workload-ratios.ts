@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import { countUnlisted, firstRows, inTableOrder } from '../../../rank/ranking/first-rows.ts';
 import { onlyKernelKills } from '../../../rank/ranking/memory-eviction.ts';
@@ -125,7 +124,7 @@ interface ChosenRows extends Pick<WorkloadRatios, 'unlisted'> {
 }
 
 function overviewRows(all: readonly WorkloadStanding[], { nodes }: Snapshot, limit: number): ChosenRows {
-  const clusters = groupBy(nodes, ({ node }) => node.cluster ?? '');
+  const clusters = Map.groupBy(nodes, ({ node }) => node.cluster ?? '');
   const exposed = all.filter(
     (row) => !isNeverEvicted(row) || onlyKernelKills(clusters.get(row.workload.cluster ?? '') ?? []),
   );

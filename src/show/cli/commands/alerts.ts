@@ -21,14 +21,14 @@ import { alertsOf, defaultRuleSettings, type RuleFormat, ruleFile, ruleFormats }
 import type { Tuning } from '../../alerts/tuning.ts';
 import { commonSettings } from '../../alerts/tuning.ts';
 import { readTuning, type TuningFlags } from '../../alerts/tuning-flags.ts';
-import { chooseCluster } from '../choose-cluster.ts';
-import { prometheusSource } from '../choose-source.ts';
-import { addExamples, type CommandContext, CommandError } from '../command-context.ts';
-import { loadPreview } from '../load-preview.ts';
-import { noteProblems, requireHistory, sourceContext } from '../load-source.ts';
-import { givenConfig } from '../setting-sources.ts';
-import type { SettingOptions } from '../source-options.ts';
-import { addPrometheusOptions, repeatable } from '../source-options.ts';
+import { addExamples, type CommandContext, CommandError } from '../options/command-context.ts';
+import { givenConfig } from '../options/setting-sources.ts';
+import type { SettingOptions } from '../options/source-options.ts';
+import { addPrometheusOptions, repeatable } from '../options/source-options.ts';
+import { chooseCluster } from '../reading/choose-cluster.ts';
+import { prometheusSource } from '../reading/choose-source.ts';
+import { loadPreview } from '../reading/load-preview.ts';
+import { noteProblems, requireHistory, sourceContext } from '../reading/load-source.ts';
 import { dataFormats, print } from '../terminal/output.ts';
 import { previewText } from '../views/alert-preview.ts';
 

@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { formatDuration, formatMoment } from '../../../base/foundation/time.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
 import { unattributedTitle } from '../../../explain/incidents/history-wording.ts';
@@ -13,10 +12,10 @@ import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
 import { replayLimitAlert } from '../../alerts/replay-limits.ts';
 import { sinceOf } from '../../answers/incidents/past.ts';
 import { clusterField } from '../../answers/schema.ts';
-import { prometheusSource } from '../choose-source.ts';
-import type { CommandContext } from '../command-context.ts';
-import { withBackend } from '../prometheus-source.ts';
-import { addPrometheusOptions, type SettingOptions } from '../source-options.ts';
+import type { CommandContext } from '../options/command-context.ts';
+import { addPrometheusOptions, type SettingOptions } from '../options/source-options.ts';
+import { prometheusSource } from '../reading/choose-source.ts';
+import { withBackend } from '../reading/prometheus-source.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { evictionColumns } from '../views/evictions.ts';
@@ -50,7 +49,7 @@ export function define(command: Command, context: CommandContext): void {
       };
     });
     const { evictions: rows, rankedFirst, warnedOf, medianLeadSeconds: median, alerts, falseAlerts } = result;
-    const byNode = groupBy(falseAlerts, ({ cluster, node }) => joinKey(cluster, node));
+    const byNode = Map.groupBy(falseAlerts, ({ cluster, node }) => joinKey(cluster, node));
     const unranked = rows.filter(({ rank }) => rank === null).length;
     const summary = sentences(
       `${rankedFirst} of ${count(rows.length - unranked, 'pod')} evicted for lack of memory had rank 1 just before.`,

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Argument, type Command } from 'commander';
-import { addExamples, type CommandContext } from '../command-context.ts';
-import { kubectlFlags } from '../repeated-flags.ts';
+import { addExamples, type CommandContext } from '../options/command-context.ts';
+import { kubectlFlags } from '../options/repeated-flags.ts';
 
 /**
  * Each script runs `evictrank __complete`, which answers as kubectl does: one `CHOICE<tab>DESCRIPTION` per line, and then `:4`,

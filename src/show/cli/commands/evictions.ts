@@ -7,13 +7,13 @@ import { failureOfSearch, withoutPrometheusText } from '../../../sources/preferr
 import type { Source } from '../../../sources/source.ts';
 import { type KillList, killListOf } from '../../answers/incidents/kills.ts';
 import { written } from '../../answers/schema.ts';
-import { chooseSource } from '../choose-source.ts';
-import { addExamples, type CommandContext } from '../command-context.ts';
-import { type EndOptions, explainEnd, isOn, listAnswer, searchOf } from '../explain-end.ts';
-import { answerFromEither, prefersPrometheus } from '../first-answer.ts';
-import { suggestNamespace } from '../known-namespace.ts';
-import { historyContext, sourceContext } from '../load-source.ts';
-import { addSourceOptions, type SourceOptions } from '../source-options.ts';
+import { addExamples, type CommandContext } from '../options/command-context.ts';
+import { addSourceOptions, type SourceOptions } from '../options/source-options.ts';
+import { chooseSource } from '../reading/choose-source.ts';
+import { answerFromEither, prefersPrometheus } from '../reading/first-answer.ts';
+import { suggestNamespace } from '../reading/known-namespace.ts';
+import { historyContext, sourceContext } from '../reading/load-source.ts';
+import { type EndOptions, explainEnd, isOn, listAnswer, searchOf } from '../subject/explain-end.ts';
 import { outputOption, print, verboseOption } from '../terminal/output.ts';
 import { killListFormats } from '../views/kills.ts';
 

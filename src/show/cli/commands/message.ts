@@ -3,12 +3,12 @@ import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { readText } from '../../../base/foundation/files.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
-import { chooseCluster } from '../choose-cluster.ts';
-import { chooseSource } from '../choose-source.ts';
-import { addExamples, bareName, type CommandContext, chooseNodes } from '../command-context.ts';
-import { load } from '../load-source.ts';
-import { kubectlFlags } from '../repeated-flags.ts';
-import { addSourceOptions, fileFlags, type SourceOptions } from '../source-options.ts';
+import { addExamples, bareName, type CommandContext, chooseNodes } from '../options/command-context.ts';
+import { kubectlFlags } from '../options/repeated-flags.ts';
+import { addSourceOptions, fileFlags, type SourceOptions } from '../options/source-options.ts';
+import { chooseCluster } from '../reading/choose-cluster.ts';
+import { chooseSource } from '../reading/choose-source.ts';
+import { load } from '../reading/load-source.ts';
 import { type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { meaningFormats } from '../views/message.ts';
 

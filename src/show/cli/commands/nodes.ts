@@ -3,16 +3,16 @@ import { UsageError } from '../../../base/foundation/errors.ts';
 import { withRecentEnds } from '../../../sources/incidents/recent-ends.ts';
 import { isWithoutHistory } from '../../../sources/source.ts';
 import { signalChoice } from '../../answers/signals/signal-choice.ts';
-import { chooseSource, noPrometheus } from '../choose-source.ts';
-import { addExamples, type CommandContext } from '../command-context.ts';
-import { prefersPrometheus } from '../first-answer.ts';
-import { loadPoolNames } from '../load-pools.ts';
-import { noteProblems, sourceContext } from '../load-source.ts';
-import { type SignalOptions, signalOption } from '../signal-option.ts';
-import { addSourceOptions, type SourceOptions } from '../source-options.ts';
+import { addExamples, type CommandContext } from '../options/command-context.ts';
+import { type SignalOptions, signalOption } from '../options/signal-option.ts';
+import { addSourceOptions, type SourceOptions } from '../options/source-options.ts';
+import { chooseSource, noPrometheus } from '../reading/choose-source.ts';
+import { prefersPrometheus } from '../reading/first-answer.ts';
+import { loadPoolNames } from '../reading/load-pools.ts';
+import { noteProblems, sourceContext } from '../reading/load-source.ts';
+import { loadRounds, type WatchOptions, watchHelp } from '../reading/watch.ts';
 import { addTableOptions, print, type TableOptions, verboseOption } from '../terminal/output.ts';
 import { nodeFormats } from '../views/nodes.ts';
-import { loadRounds, type WatchOptions, watchHelp } from '../watch.ts';
 
 interface NodesOptions extends SourceOptions, TableOptions, SignalOptions, WatchOptions {
   readonly selector?: string;

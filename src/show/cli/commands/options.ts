@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { hiddenOptionGroups, settingsHelp } from '../source-options.ts';
+import { hiddenOptionGroups, settingsHelp } from '../options/source-options.ts';
 
 /** `evictrank options`: lists the options that other commands hide from their help. */
 export function define(command: Command): void {

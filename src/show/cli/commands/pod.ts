@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { addExamples, bareName, type CommandContext } from '../command-context.ts';
-import { explainPod } from '../explain-pod.ts';
-import { orIdleWorkload } from '../or-idle-workload.ts';
-import type { PodOptions } from '../pod-question.ts';
-import { addSourceOptions } from '../source-options.ts';
+import { addExamples, bareName, type CommandContext } from '../options/command-context.ts';
+import { addSourceOptions } from '../options/source-options.ts';
+import { explainPod } from '../subject/explain-pod.ts';
+import { orIdleWorkload } from '../subject/or-idle-workload.ts';
+import type { PodOptions } from '../subject/pod-question.ts';
 import { outputOption, verboseOption } from '../terminal/output.ts';
 
 /** `evictrank pod`: when and why a pod is evicted, and what would change that. */

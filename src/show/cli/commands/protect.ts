@@ -16,21 +16,21 @@ import { readObjectBounds } from '../../../sources/namespaces/namespace-bounds.t
 import { objectLabels } from '../../../sources/pods/object-labels.ts';
 import { factsFromObjects } from '../../../sources/review/review.ts';
 import { isWithoutHistory, type Source } from '../../../sources/source.ts';
-import { noteAssumedThreshold } from '../assumed-threshold.ts';
-import { chooseSource } from '../choose-source.ts';
-import { addExamples, type CommandContext, requireOneCluster } from '../command-context.ts';
-import { requireNamespace, workloadsIn } from '../known-namespace.ts';
-import { loadReview } from '../load-review.ts';
-import { load, noteProblems, sourceContext } from '../load-source.ts';
-import { labelFilter } from '../pod-labels.ts';
-import { addSelection } from '../selection.ts';
-import { addSourceOptions, type SourceOptions } from '../source-options.ts';
+import { addExamples, type CommandContext, requireOneCluster } from '../options/command-context.ts';
+import { addSourceOptions, type SourceOptions } from '../options/source-options.ts';
+import { chosenWorkload, workloadHelp } from '../options/workload-choice.ts';
+import { labelFilter } from '../pods/pod-labels.ts';
+import { noteAssumedThreshold } from '../reading/assumed-threshold.ts';
+import { chooseSource } from '../reading/choose-source.ts';
+import { requireNamespace, workloadsIn } from '../reading/known-namespace.ts';
+import { loadReview } from '../reading/load-review.ts';
+import { load, noteProblems, sourceContext } from '../reading/load-source.ts';
+import { addSelection } from '../reading/selection.ts';
+import { noteUnusedHistory } from '../reading/unused-history.ts';
 import { withClusterHead } from '../terminal/cluster-head.ts';
 import { dataFormats, findingFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
-import { noteUnusedHistory } from '../unused-history.ts';
 import { changeColumns, patchesText, protectionNotes } from '../views/protect.ts';
 import type { Selection } from '../views/selection.ts';
-import { chosenWorkload, workloadHelp } from '../workload-choice.ts';
 
 interface ProtectOptions extends SourceOptions, OutputOptions, Selection {
   readonly workload?: string;

@@ -17,12 +17,15 @@ import type { ReviewReading } from '../../../sources/review/review.ts';
 import { isWithoutHistory } from '../../../sources/source.ts';
 import { reviewHtml } from '../../report/html.tsx';
 import { reviewPatches } from '../../report/patch.ts';
-import { chooseSource, noPrometheus } from '../choose-source.ts';
-import { addExamples, type CommandContext } from '../command-context.ts';
-import { requireNamespace, workloadsIn } from '../known-namespace.ts';
-import { loadPools } from '../load-pools.ts';
-import { loadReview } from '../load-review.ts';
-import { noteProblems, requireHistory } from '../load-source.ts';
+import { addExamples, type CommandContext } from '../options/command-context.ts';
+import { givenExceptions } from '../options/setting-sources.ts';
+import { addSourceOptions, repeatable, type SourceOptions } from '../options/source-options.ts';
+import { chooseSource, noPrometheus } from '../reading/choose-source.ts';
+import { requireNamespace, workloadsIn } from '../reading/known-namespace.ts';
+import { loadPools } from '../reading/load-pools.ts';
+import { loadReview } from '../reading/load-review.ts';
+import { noteProblems, requireHistory } from '../reading/load-source.ts';
+import { noteNamespace } from '../reading/selection.ts';
 import { type ChoiceOptions, choiceOf } from '../review/choice.ts';
 import { reviewCsv, reviewDocument } from '../review/document.ts';
 import { loadFleet } from '../review/load-fleet.ts';
@@ -35,9 +38,6 @@ import {
 } from '../review/report-options.ts';
 import { type ReviewPart, reviewMarkdown, reviewText } from '../review/text.ts';
 import { addWriteOptions, type WriteOptions, writeFiles, writesFiles } from '../review/write.ts';
-import { noteNamespace } from '../selection.ts';
-import { givenExceptions } from '../setting-sources.ts';
-import { addSourceOptions, repeatable, type SourceOptions } from '../source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print, verboseOption } from '../terminal/output.ts';
 
 interface ReviewOptions

@@ -6,9 +6,9 @@ import { unknownVariableWarnings } from '../../../base/config/unknown-variables.
 import { chosenLogFormat, createLogger } from '../../../base/foundation/logger.ts';
 import { startApp } from '../../service/app.ts';
 import { disabledMetricWarnings } from '../../service/metrics/disabled.ts';
-import { addExamples } from '../command-context.ts';
-import { settingSources } from '../setting-sources.ts';
-import { type SettingOptions, settingOptions, settingsHelp } from '../source-options.ts';
+import { addExamples } from '../options/command-context.ts';
+import { settingSources } from '../options/setting-sources.ts';
+import { type SettingOptions, settingOptions, settingsHelp } from '../options/source-options.ts';
 
 /** `evictrank serve`: runs the service until SIGTERM or SIGINT. */
 export function define(command: Command): void {

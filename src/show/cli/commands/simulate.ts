@@ -9,15 +9,21 @@ import { limitScenario } from '../../../sources/pods/limited-scenario.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { signalChoice, signalGaps, signalNamed } from '../../answers/signals/signal-choice.ts';
 import { extraUsageOf, simulateSignal } from '../../answers/signals/signal-simulation.ts';
-import { noteAssumedThreshold } from '../assumed-threshold.ts';
-import { chooseSource } from '../choose-source.ts';
-import { addExamples, bareName, type CommandContext, chooseNodes, choosePod } from '../command-context.ts';
-import { suggestNamespace, workloadsIn } from '../known-namespace.ts';
-import { load, noteProblems } from '../load-source.ts';
-import { detailOf } from '../pod-containers.ts';
-import { addSelection, noteNamespace } from '../selection.ts';
-import { diskOrPidName, type SignalOptions, signalOption } from '../signal-option.ts';
-import { addSourceOptions, repeatable, type SourceOptions } from '../source-options.ts';
+import {
+  addExamples,
+  bareName,
+  type CommandContext,
+  chooseNodes,
+  choosePod,
+} from '../options/command-context.ts';
+import { diskOrPidName, type SignalOptions, signalOption } from '../options/signal-option.ts';
+import { addSourceOptions, repeatable, type SourceOptions } from '../options/source-options.ts';
+import { noteAssumedThreshold } from '../reading/assumed-threshold.ts';
+import { chooseSource } from '../reading/choose-source.ts';
+import { suggestNamespace, workloadsIn } from '../reading/known-namespace.ts';
+import { load, noteProblems } from '../reading/load-source.ts';
+import { addSelection, noteNamespace } from '../reading/selection.ts';
+import { detailOf } from '../subject/pod-containers.ts';
 import { csvText, dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Selection } from '../views/selection.ts';

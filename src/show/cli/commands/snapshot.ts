@@ -5,10 +5,10 @@ import { withScheduling } from '../../../rank/ranking/kept-scheduling.ts';
 import { serializeRedacted } from '../../../sources/redact.ts';
 import { readScheduling } from '../../../sources/review/scheduling.ts';
 import { serializeSnapshot, writeSnapshotFile } from '../../../sources/snapshot-file/file.ts';
-import { chooseSource } from '../choose-source.ts';
-import { addExamples, type CommandContext } from '../command-context.ts';
-import { load, noteProblems, sourceContext } from '../load-source.ts';
-import { addSourceOptions, type SourceOptions } from '../source-options.ts';
+import { addExamples, type CommandContext } from '../options/command-context.ts';
+import { addSourceOptions, type SourceOptions } from '../options/source-options.ts';
+import { chooseSource } from '../reading/choose-source.ts';
+import { load, noteProblems, sourceContext } from '../reading/load-source.ts';
 
 interface SnapshotOptions extends SourceOptions {
   readonly redact?: true;

@@ -11,8 +11,8 @@ import type { UnknownSetting } from '../../../base/kubelet/placeholders.ts';
 import { isSignal, SIGNALS, type Signal } from '../../../base/kubelet/threshold.ts';
 import { asUsage } from '../../../explain/advice/simulation/scenario.ts';
 import { softThresholdWarnings, type ThresholdFacts, thresholdFacts } from '../../answers/thresholds.ts';
-import { addExamples, type CommandContext } from '../command-context.ts';
-import { repeatable } from '../source-options.ts';
+import { addExamples, type CommandContext } from '../options/command-context.ts';
+import { repeatable } from '../options/source-options.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { thresholdsText } from '../views/thresholds.ts';
 

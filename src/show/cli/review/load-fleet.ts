@@ -13,9 +13,9 @@ import type { ReviewReading } from '../../../sources/review/review.ts';
 import type { PrometheusSource, Source } from '../../../sources/source.ts';
 import { UnusableInputsError } from '../../../sources/unusable-inputs.ts';
 import { readSharers } from '../../../sources/workloads/shared-cuts.ts';
-import type { CommandContext } from '../command-context.ts';
-import { loadReview } from '../load-review.ts';
-import { withBackend } from '../prometheus-source.ts';
+import type { CommandContext } from '../options/command-context.ts';
+import { loadReview } from '../reading/load-review.ts';
+import { withBackend } from '../reading/prometheus-source.ts';
 
 interface Chosen {
   readonly source: Source;

@@ -1,7 +1,6 @@
 /** The text of the pull request that `review --write` prepares, in Markdown. */
 
 import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences, windowName } from '../../../base/foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
@@ -80,7 +79,7 @@ export function summaryOf(proposals: readonly Proposal[]): string {
 }
 
 function byWorkload(proposals: readonly Proposal[]): ReadonlyMap<string, readonly Proposal[]> {
-  return groupBy(proposals, ({ change }) => nameInFleet(change.review));
+  return Map.groupBy(proposals, ({ change }) => nameInFleet(change.review));
 }
 
 /** Empty if nothing is edited, and nothing is left to do. */
@@ -165,7 +164,7 @@ function leftOverBlocks({ leftOver, setting, mistakes }: PullRequest): readonly 
 /** Lets a reviewer check which clusters each file was sized for. */
 function filesTable({ edited, plan }: PullRequest): string {
   const uses = edited.flatMap(({ files, together }) => files.map((file) => ({ file, together })));
-  const rows = [...groupBy(uses, ({ file }) => file)].map(([file, all]) => ({
+  const rows = [...Map.groupBy(uses, ({ file }) => file)].map(([file, all]) => ({
     file,
     clusters: clustersOf(
       all.flatMap(({ together }) => together),

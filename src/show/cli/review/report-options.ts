@@ -20,9 +20,9 @@ import { type Price, parsePrice } from '../../report/price.ts';
 import type { Report } from '../../report/report.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { type EarlierReview, trendOf } from '../../report/trend.ts';
-import type { CommandContext } from '../command-context.ts';
-import { withBackend } from '../prometheus-source.ts';
-import { repeatable } from '../source-options.ts';
+import type { CommandContext } from '../options/command-context.ts';
+import { repeatable } from '../options/source-options.ts';
+import { withBackend } from '../reading/prometheus-source.ts';
 import { readEarlierReview } from './earlier-review.ts';
 
 export interface ReportOptions {

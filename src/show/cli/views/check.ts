@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { apiHint, type FactRow, placeOf } from '../../../rank/inputs/facts/rows.ts';
 import type { InputRow, SourceReport } from '../../check/cluster.ts';
@@ -123,7 +122,7 @@ function factLines(facts: readonly FactRow[], layout: Layout): string[] {
       Infinity,
     );
   const read = facts.filter(({ state }) => state === 'read');
-  const byStep = groupBy(
+  const byStep = Map.groupBy(
     facts.filter(({ state }) => state === 'unchecked'),
     ({ step = '' }) => step,
   );

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
 import { noEvictions } from '../../../explain/advice/words/wording.ts';
@@ -42,7 +41,7 @@ export function noEvictionsLine(kills: number, hasGaps: boolean): string {
 
 /** Evictions of one workload that differ only in their time share the row of the last one. */
 function withoutRepeats(newestFirst: readonly EvictionRow[]): readonly EvictionRow[] {
-  const groups = groupBy(newestFirst, ({ cluster, namespace, workload, pod, node, signal, evidence }) =>
+  const groups = Map.groupBy(newestFirst, ({ cluster, namespace, workload, pod, node, signal, evidence }) =>
     joinKey(cluster, namespace, workload?.kind, workload?.name ?? pod, node, signal ?? pod, evidence),
   );
   return [...groups.values()].flatMap(([last, ...earlier]) => {

@@ -1,5 +1,4 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
 import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
 import { explainEnding } from '../../../explain/incidents/ending-wording.ts';
@@ -47,7 +46,7 @@ const maxListedRows = 15;
 
 /** Names the workload of a kill. If several runs of a family were killed, they have its name. */
 function workloadNamer(all: readonly WorkloadRef[]): (workload: WorkloadRef) => string {
-  const runs = groupBy(all, (workload) => familyNameOf(workload) ?? '');
+  const runs = Map.groupBy(all, (workload) => familyNameOf(workload) ?? '');
   const shared = new Set(
     [...runs].flatMap(([name, same]) => (same.some((one) => one.name !== same[0]?.name) ? name : [])),
   );
@@ -64,7 +63,7 @@ function foldedKills(kills: readonly KillRow[], layout: Layout): string {
   const ownerOf = ({ pod, workload }: KillRow): WorkloadRef => workload ?? { kind: 'Pod', name: pod };
   const workloadName = workloadNamer(kills.map(ownerOf));
   const nameOf = (row: KillRow): string => `${row.namespace}/${workloadName(ownerOf(row))}`;
-  const groups = groupBy(kills, (one) => joinKey(one.cluster, nameOf(one), one.container, one.cause));
+  const groups = Map.groupBy(kills, (one) => joinKey(one.cluster, nameOf(one), one.container, one.cause));
   const lasts = [...groups.values()].map((same) => ({ ...(same[0] as KillRow), kills: same.length }));
   const folded: readonly Column<(typeof lasts)[number]>[] = [
     { title: 'WORKLOAD', isName: true, text: (row) => fullName({ cluster: row.cluster, name: nameOf(row) }) },

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import type { HostOutcome, PodSummary } from '../../../plan/placement/host-outcome.ts';
 import type { NodeLoss } from '../../../plan/placement/node-loss.ts';
@@ -35,7 +34,7 @@ export function obstaclesText(obstacles: readonly Obstacle[]): string {
 /** Pods with the same obstacles share a sentence. */
 function pendingNotes(pending: NodeLoss['pending']): readonly string[] {
   const waiting = pending.filter(({ waitsForNode }) => waitsForNode);
-  const stuck = groupBy(
+  const stuck = Map.groupBy(
     pending.filter(({ waitsForNode }) => !waitsForNode),
     ({ obstacles }) => obstaclesText(obstacles),
   );

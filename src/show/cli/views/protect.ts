@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import type { Protection } from '../../../explain/advice/planner/protection.ts';
 import type { NodesNeeded, ProtectionPatch } from '../../../plan/review/protection-rollout.ts';
@@ -20,7 +19,7 @@ export function protectionNotes(
   nodes: NodesNeeded | undefined,
 ): readonly string[] {
   return sentences(
-    ...[...groupBy(unprotected, ({ reason }) => reason)].map(
+    ...[...Map.groupBy(unprotected, ({ reason }) => reason)].map(
       ([reason, pods]) =>
         `Not protected: ${enumerate(pods.map(({ namespace, pod }) => `${namespace}/${pod}`))}. Reason: ${reason}.`,
     ),

@@ -1,6 +1,5 @@
 /** Shortens the order of a node's pods for its screen, whether the kubelet or the kernel ends them. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
 import type { HitPod } from '../../../explain/dangers/danger.ts';
 import { workloadName } from '../../../explain/dangers/wording.ts';
@@ -19,7 +18,7 @@ export function queueRows<Place extends Queued>(
   order: readonly Place[],
   cause: HitPod | undefined,
 ): readonly (readonly Place[])[] {
-  const rows = [...groupBy(order, ({ pod }) => workloadName(pod)).values()];
+  const rows = [...Map.groupBy(order, ({ pod }) => workloadName(pod)).values()];
   return rows.filter((same, i) => i < maxRows || same.some(({ pod }) => pod === cause));
 }
 

@@ -1,7 +1,6 @@
 /** The default tables of `evictrank pods`: ratio, QoS class, group and rank for memory. */
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { windowName } from '../../../base/foundation/words.ts';
 import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
@@ -93,7 +92,7 @@ export function workloadTable(
   windowSeconds: number | undefined,
   layout: Layout,
 ): string[] {
-  const namesakes = groupBy(rows, ({ workload }) => workloadKeyText({ ...workload, kind: '' }));
+  const namesakes = Map.groupBy(rows, ({ workload }) => workloadKeyText({ ...workload, kind: '' }));
   function nameOf({ workload, pods }: WorkloadRow): string {
     const { cluster, namespace, kind, name } = workload;
     const isShared = namesakes.get(workloadKeyText({ ...workload, kind: '' }))?.length !== 1;

@@ -1,6 +1,5 @@
 /** The few sums that the Capacity dashboard reads. */
 
-import { valueAt } from '../../../base/foundation/maps.ts';
 import { totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import {
@@ -166,7 +165,7 @@ export function namespaceFits(snapshot: Snapshot): readonly NamespaceFit[] {
     const { workload, requestBytes, peakBytes, replicas, isStatic } = summary;
     if (isStatic || requestBytes === undefined || peakBytes === undefined) continue;
     const [{ cluster, namespace }, team = ''] = [workload, teamOf(snapshot, workload)];
-    const fit: NamespaceFit = valueAt(fits, joinKey(cluster, namespace, team), () => ({
+    const fit: NamespaceFit = fits.getOrInsertComputed(joinKey(cluster, namespace, team), () => ({
       cluster,
       namespace,
       team,

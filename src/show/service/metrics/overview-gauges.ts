@@ -1,6 +1,5 @@
 /** Ready-made series for the top panels of the dashboards, so that those panels need no logic in PromQL. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { killCause } from '../../../base/kubelet/kill-cause.ts';
 import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
@@ -37,7 +36,7 @@ export function clusterOverviews(
   dangers: readonly Danger[],
 ): readonly ClusterOverview[] {
   const ends = snapshot.recentEnds?.filter((end) => isRecent(end, snapshot.evaluatedAtMs)).sort(newestFirst);
-  return [...groupBy(snapshot.nodes, ({ node }) => node.cluster ?? '')].map(([cluster, nodes]) => ({
+  return [...Map.groupBy(snapshot.nodes, ({ node }) => node.cluster ?? '')].map(([cluster, nodes]) => ({
     cluster,
     nodes,
     unknown: new Set(unknownNodes({ ...snapshot, nodes })),
@@ -101,7 +100,7 @@ const isKill = ({ cause }: PodEnd): boolean => cause === 'oom_killed';
 
 /** The newest eviction or kill of each pod or container, for at most `maxEnds` of them. */
 function latest(ends: readonly PodEnd[]): readonly PodEnd[] {
-  const byName = groupBy(ends, ({ namespace, name, container }) => `${namespace}/${name}/${container}`);
+  const byName = Map.groupBy(ends, ({ namespace, name, container }) => `${namespace}/${name}/${container}`);
   return [...byName.values()].slice(0, maxEnds).flatMap((namedEnds) => namedEnds.slice(0, 1));
 }
 

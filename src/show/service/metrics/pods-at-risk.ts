@@ -3,7 +3,6 @@
  * because the default alerts and panels show them.
  */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { importantPriority } from '../../../explain/advice/nodes/node-state.ts';
 import { comparableDistance, nearestFirst } from '../../../explain/advice/threats/threat.ts';
@@ -71,7 +70,7 @@ export function createPodChooser(): ChoosePods {
     const pods = nodes.flatMap(({ ranked }) => ranked.pods);
     const holder = holderAt(evaluatedAtMs, pods, remembered);
     const workloads = byWorkload(pods);
-    const clusters = groupBy(
+    const clusters = Map.groupBy(
       nodes.map(({ ranked }) => ranked),
       ({ node }) => node.cluster ?? '',
     );
@@ -85,7 +84,7 @@ export function createPodChooser(): ChoosePods {
 
 function byWorkload(pods: readonly RankedPod[]): readonly Replicas[] {
   const keyOf = ownerTextLookup();
-  return [...groupBy(pods, ({ pod }) => keyOf(pod)).values()].filter(
+  return [...Map.groupBy(pods, ({ pod }) => keyOf(pod)).values()].filter(
     (some): some is [RankedPod, ...RankedPod[]] => some.length > 0,
   );
 }

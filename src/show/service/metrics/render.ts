@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import type { Labels } from '../../../base/prometheus/client.ts';
@@ -224,7 +223,7 @@ export function* renderSnapshot(
   );
   yield* renderGauges(
     enabledGauges({ ...clusterSumGauges, ...(atRisk && compactClusterGauges) }, disabled),
-    [...groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
+    [...Map.groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
     ([first]) => within(first?.node.cluster),
     text,
   );

@@ -1,6 +1,5 @@
 /** Sums over pods. In PromQL they would be slow, and incomplete with `--metrics.compact`. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { type JudgedWorkload, judgeExcesses, type WorkloadWithPods } from '../../../plan/review/excess.ts';
 import { ownerTextLookup, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
@@ -11,7 +10,7 @@ import { gaugesOf, shortened } from './gauge.ts';
 
 export function workloadsWithPods({ nodes, workloads }: Snapshot): readonly WorkloadWithPods[] {
   const keyOf = ownerTextLookup();
-  const podsOf = groupBy(
+  const podsOf = Map.groupBy(
     nodes.flatMap(({ pods }) => pods),
     ({ pod }) => keyOf(pod),
   );

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { workloadName } from '../../../explain/dangers/wording.ts';
@@ -79,9 +78,9 @@ export function incidentsOf({ evictions, unattributed, kills }: Ends): readonly 
  */
 function evictionIncidents(rows: readonly Counted[]): Incident[] {
   const placeOf = (row: Counted): string => joinKey(row.cluster, row.node, shortageOf(row));
-  const places = groupBy(sortBy(rows, timeOf, { isDescending: true }), placeOf);
+  const places = Map.groupBy(sortBy(rows, timeOf, { isDescending: true }), placeOf);
   return [...places].flatMap(([place, placeRows]) => {
-    const alike = groupBy(burstsOf(placeRows), (burst) =>
+    const alike = Map.groupBy(burstsOf(placeRows), (burst) =>
       workloadsOf(burst.filter(isOfPod)).sort(compareText).join(),
     );
     return [...alike].map(([names, bursts]) => evictionIncident(joinKey(place, names), bursts.flat()));
@@ -119,7 +118,7 @@ function evictionIncident(key: string, rows: readonly Counted[]): Incident {
 /** Groups kills by node if the node ran out of memory, and otherwise by workload. */
 function killIncidents(rows: readonly KillRow[]): Incident[] {
   const nodeOf = ({ cause, node }: KillRow): string | null => (cause === 'node' ? node : null);
-  const groups = groupBy(rows, (row) => joinKey(row.cluster, nodeOf(row) ?? workloadsOf([row])[0]));
+  const groups = Map.groupBy(rows, (row) => joinKey(row.cluster, nodeOf(row) ?? workloadsOf([row])[0]));
   return [...groups].map(([key, kills]) => {
     const last = kills[0] as KillRow;
     return {

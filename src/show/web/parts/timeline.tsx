@@ -1,6 +1,5 @@
 /** The evictions and OOM kills of a week, on one line for each workload. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { dayMs } from '../../../base/foundation/time.ts';
 import { capitalized, count, enumerate, sentences } from '../../../base/foundation/words.ts';
@@ -72,7 +71,7 @@ type NamedMarks = readonly [name: string, marks: readonly Mark[]];
 
 /** The workload with the most evictions and kills comes first. If there are too many lanes, the last one combines the rest. */
 function lanesOf(marks: readonly Mark[]): readonly NamedMarks[] {
-  const lanes = sortBy([...groupBy(marks, ({ name }) => name)], ([, laneMarks]) => sumOf(laneMarks), {
+  const lanes = sortBy([...Map.groupBy(marks, ({ name }) => name)], ([, laneMarks]) => sumOf(laneMarks), {
     isDescending: true,
   });
   if (lanes.length <= maxLanes) return lanes;

@@ -1,6 +1,5 @@
 /** Sorts the API's workloads in the same order as the review. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { isForMemory } from '../../../explain/incidents/evictions.ts';
 import { mostUrgentFirst } from '../../../plan/review/change-order.ts';
@@ -27,7 +26,7 @@ export function inReviewOrder(
   rows: readonly WorkloadRow[],
   evictions: readonly EvictionRow[],
 ): readonly WorkloadRow[] {
-  const evicted = groupBy(
+  const evicted = Map.groupBy(
     evictions.filter(({ signal, possibleSignals = [] }) =>
       isForMemory({ signal: signal ?? undefined, possibleSignals }),
     ),

@@ -1,6 +1,5 @@
 /** Sums of the API's workloads, as the review makes them. */
 
-import { groupBy } from '../../../base/foundation/maps.ts';
 import { type PlanTotals, planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { totalsOf, withPatches } from '../../../plan/review/totals.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
@@ -24,7 +23,7 @@ export interface WorkloadGroup extends TeamRow {
 }
 
 export function workloadGroups(rows: readonly WorkloadRow[], hasTeams: boolean): readonly WorkloadGroup[] {
-  const groups = groupBy(rows, ({ team, cluster, namespace }) =>
+  const groups = Map.groupBy(rows, ({ team, cluster, namespace }) =>
     hasTeams ? (team ?? '') : fullName({ cluster, name: namespace }),
   );
   return mostFreedFirst(

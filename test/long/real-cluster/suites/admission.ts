@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { groupBy } from '../../../../src/base/foundation/maps.ts';
 import { compareText } from '../../../../src/base/foundation/text.ts';
 import { startControlPlane } from '../control-plane.ts';
 import type { KubernetesApi } from '../kubernetes-api.ts';
@@ -107,7 +106,7 @@ function proofText({ version, trials }: Recording, agreements: readonly boolean[
   const judged = trials
     .flatMap(({ outcomes }) => outcomes)
     .map((one, i) => ({ ...one, agrees: agreements[i] }));
-  const rows = [...groupBy(judged, kindOf)].map(
+  const rows = [...Map.groupBy(judged, kindOf)].map(
     ([kind, some]) => `| ${kind} | ${some.length} | ${some.filter(({ agrees }) => agrees).length} |`,
   );
   return `## LimitRanges and quotas

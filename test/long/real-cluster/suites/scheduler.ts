@@ -3,7 +3,6 @@
 import { writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import { groupBy } from '../../../../src/base/foundation/maps.ts';
 import { compareText } from '../../../../src/base/foundation/text.ts';
 import type { Admission } from '../../../../src/plan/placement/admission.ts';
 import { startControlPlane } from '../control-plane.ts';
@@ -62,7 +61,7 @@ function outcomeOf({ workload, pending }: Trial): string {
 
 function proofText(trials: readonly Trial[], predicted: readonly Admission[], version: string): string {
   const judged = trials.map((trial, i) => ({ ...trial, agrees: trial.pending === predicted[i]?.pending }));
-  const rows = [...groupBy(judged, outcomeOf)].map(
+  const rows = [...Map.groupBy(judged, outcomeOf)].map(
     ([outcome, some]) => `| ${outcome} | ${some.length} | ${some.filter(({ agrees }) => agrees).length} |`,
   );
   return `## Placement

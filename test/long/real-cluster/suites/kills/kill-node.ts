@@ -1,7 +1,6 @@
 /** A node without a memory threshold, on which the test makes the kernel kill containers. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { groupBy } from '../../../../../src/base/foundation/maps.ts';
 import type { KubernetesApi } from '../../kubernetes-api.ts';
 import { nodeAddress, startNode } from '../../node.ts';
 import { until } from '../../processes.ts';
@@ -114,7 +113,7 @@ export async function startKillNode(
     node.setMemory(reservedMib === 0 ? 'daemon' : fileOf(spikePod), Math.min(amount, largestSpikeMib - 8));
   const create = async (containers: readonly PlannedContainer[]): Promise<void> => {
     for (const container of containers) set(container, 0);
-    for (const [pod, own] of groupBy(containers, (container) => container.pod))
+    for (const [pod, own] of Map.groupBy(containers, (container) => container.pod))
       await api.create(podsPath, manifest(pod, own, node));
   };
 

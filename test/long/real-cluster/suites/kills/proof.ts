@@ -1,5 +1,4 @@
 /** The section of test/long/real-cluster/README.md. */
-import { groupBy } from '../../../../../src/base/foundation/maps.ts';
 import { podsMib, scrapeSeconds, testNodes } from './plan.ts';
 import type { KillRecording } from './recording.ts';
 import type { Explanation, Prediction, Score } from './score.ts';
@@ -32,7 +31,7 @@ ${rows.join('\n')}
 
 function causeRows([source, { causes }]: Scores[number]): readonly string[] {
   const outcomes: readonly Explanation['outcome'][] = ['right', 'unknown', 'wrong', 'not listed'];
-  return [...groupBy(causes, ({ kill }) => kill.cause)].map(([cause, some]) =>
+  return [...Map.groupBy(causes, ({ kill }) => kill.cause)].map(([cause, some]) =>
     row(source, cause, ...outcomes.map((outcome) => some.filter((one) => one.outcome === outcome).length)),
   );
 }

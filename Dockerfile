@@ -12,7 +12,7 @@ RUN npm run build && mkdir /empty && chmod -R a+rX ./*.json LICENSE demo scripts
 
 FROM build AS demo
 USER 65532:65532
-ENTRYPOINT ["node", "scripts/run.mjs", "demo/fill.ts"]
+ENTRYPOINT ["node", "demo/fill.ts"]
 
 FROM gcr.io/distroless/nodejs26-debian13:nonroot AS evictrank
 ENV NODE_ENV=production PATH="/nodejs/bin:$PATH"

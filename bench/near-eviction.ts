@@ -1,6 +1,6 @@
 /**
  * Scores the near-eviction alert on nodes simulated from memory traces:
- * node scripts/run.mjs bench/near-eviction.ts FILE…
+ * node bench/near-eviction.ts FILE…
  * Each file is a CSV, optionally gzipped: a header, then a name and one value per five minutes in each row.
  */
 import { createHash } from 'node:crypto';

@@ -1,7 +1,4 @@
-// Runs a benchmark from its TypeScript source: node --expose-gc bench/run.mjs window.ts [arguments]
-import { fileURLToPath } from 'node:url';
-import { runnerImport } from 'vite';
-
+// Runs a benchmark: node --expose-gc bench/run.mjs window.ts [arguments]
 const [name, ...args] = process.argv.slice(2);
-const { module } = await runnerImport(fileURLToPath(new URL(name, import.meta.url)));
-await module.run(args);
+const { run } = await import(new URL(name, import.meta.url));
+await run(args);

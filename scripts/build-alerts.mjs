@@ -4,12 +4,10 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
-import { runnerImport } from 'vite';
+import { chartTemplate } from './alerts/chart-template.ts';
 import { copyToChart } from './chart-files.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const load = async (file) =>
-  (await runnerImport(join(root, file), { configFile: false, logLevel: 'warn' })).module;
 
 const command = new Command('build:alerts')
   .description('Write the rule files and the PrometheusRule manifests.')
@@ -18,7 +16,7 @@ const command = new Command('build:alerts')
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
 const { out, check } = command.parse().opts();
 
-for (const { name, text } of await allFiles()) (check ? compare : write)(join(out, name), text);
+for (const { name, text } of allFiles()) (check ? compare : write)(join(out, name), text);
 if (out === join(root, 'alerts')) {
   // The demo's first dashboard counts the ratio alerts, so they can't wait five minutes for an evaluation.
   const demoRules = printed('--team-label=team').replace('interval: 5m', 'interval: 15s');
@@ -32,8 +30,7 @@ function printed(...args) {
   });
 }
 
-async function allFiles() {
-  const { chartTemplate } = await load('scripts/alerts/chart-template.ts');
+function allFiles() {
   return Object.entries({
     'evictrank.rules.yaml': printed(),
     'recording.rules.yaml': printed('--output=recording'),

@@ -2,16 +2,12 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { runnerImport } from 'vite';
+import { generateFiles } from '../dashboards/source/generation.ts';
 import { copyToChart } from './chart-files.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = join(root, 'dashboards');
-const { module } = await runnerImport(join(root, 'dashboards/source/generation.ts'), {
-  configFile: false,
-  logLevel: 'warn',
-});
-const wanted = module.generateFiles();
+const wanted = generateFiles();
 mkdirSync(folder, { recursive: true });
 const present = readdirSync(folder).filter((name) => name.endsWith('.json'));
 const stale = present.filter((name) => !wanted.has(name));

@@ -50,7 +50,6 @@ try {
       license,
       outDir: next,
       copyPublicDir: false,
-      // The single executable contains this version: see release.mjs.
       target: 'node26',
       minify: false,
       rolldownOptions: {

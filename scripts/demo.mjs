@@ -8,5 +8,4 @@ if (!isBuilt()) {
   console.error('Building evictrank');
   await import('./build.mjs');
 }
-process.argv.splice(2, 0, 'demo/main.ts');
-await import('./run.mjs');
+await import('../demo/main.ts');

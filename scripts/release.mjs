@@ -1,5 +1,5 @@
-// Writes all that a release publishes, except the image, to .cache/release/. Needs dist/ and helm. `npm run release:check`
-// runs it on the Node that the single executable will contain: 24, because later ones need libatomic, which most servers lack.
+// Writes all that a release publishes, except the image, to .cache/release/. Needs dist/ and helm. The single executable
+// contains the running Node. `npm run release:check` downloads the official build, which comes with its license.
 // `--only-executable` packs the executable for this platform and nothing else.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -23,8 +23,6 @@ const { version, repository, description } = JSON.parse(readFileSync('package.js
 const project = repository.replace('github:', '');
 const home = `https://github.com/${project}`;
 const [npm, chart, files] = ['npm', 'chart', 'files'].map((name) => join('.cache/release', name));
-/** Marker in the Node binary that tells whether it contains a program (Node's documentation of single executables). */
-const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 const archived = ['evictrank', 'LICENSE', 'LICENSE.node', 'packages.cdx.json'];
 const run = (command, ...args) => execFileSync(command, args, { stdio: 'pipe' });
 
@@ -68,32 +66,17 @@ function packExecutable() {
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
   const assets = Object.fromEntries(['package.json', ...names].map((name) => [name, name]));
-  const [program, blob, settings] = ['evictrank', 'blob', 'config.json'].map((name) => join(scratch, name));
+  const [program, settings] = ['evictrank', 'config.json'].map((name) => join(scratch, name));
   const config = {
     main: 'scripts/executable.cjs',
-    output: blob,
+    output: program,
     assets,
     disableExperimentalSEAWarning: true,
   };
   writeFileSync(settings, JSON.stringify(config));
-  run(process.execPath, '--experimental-sea-config', settings);
-  copyFileSync(process.execPath, program);
-  const isMac = process.platform === 'darwin';
-  if (isMac) run('codesign', '--remove-signature', program);
-  const segment = isMac ? ['--macho-segment-name', 'NODE_SEA'] : [];
-  run(
-    'npx',
-    '--yes',
-    'postject@1.0.0-alpha.6',
-    program,
-    'NODE_SEA_BLOB',
-    blob,
-    '--sentinel-fuse',
-    fuse,
-    ...segment,
-  );
+  run(process.execPath, '--build-sea', settings);
   // macOS runs only signed programs.
-  if (isMac) run('codesign', '--sign', '-', program);
+  if (process.platform === 'darwin') run('codesign', '--sign', '-', program);
   copyFileSync('LICENSE', join(scratch, 'LICENSE'));
   copyFileSync(nodeLicense(), join(scratch, 'LICENSE.node'));
   copyFileSync('dist/packages.cdx.json', join(scratch, 'packages.cdx.json'));
@@ -147,8 +130,6 @@ function writeKrewManifest() {
       platforms,
     },
   };
-  // The index takes the plugin's name from the file name. The second name keeps existing download links working.
-  for (const name of ['evictrank.yaml', 'evictrank.krew.yaml']) {
-    writeFileSync(join(files, name), stringify(manifest));
-  }
+  // The index takes the plugin's name from the file name.
+  writeFileSync(join(files, 'evictrank.yaml'), stringify(manifest));
 }

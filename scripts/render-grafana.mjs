@@ -1,13 +1,11 @@
 // Takes the manual's pictures of the demo in the Grafana at GRAFANA_BIN. Usage: npm run render:docs
-import { runnerImport } from 'vite';
-import { launchChromium, writeWebp } from './chromium.mjs';
 
-const load = async (file) => (await runnerImport(file, { configFile: false, logLevel: 'warn' })).module;
-const { diskNode } = await load('./demo/cluster/disk-incident.ts');
-const { findFreePort } = await load('./demo/loopback.ts');
-const { startRunningDemo } = await load('./test/grafana/running-demo.ts');
-const { startGrafana } = await load('./test/grafana/server.ts');
-const { openTab } = await load('./test/grafana/tab.ts');
+import { diskNode } from '../demo/cluster/disk-incident.ts';
+import { findFreePort } from '../demo/loopback.ts';
+import { startRunningDemo } from '../test/grafana/running-demo.ts';
+import { startGrafana } from '../test/grafana/server.ts';
+import { openTab } from '../test/grafana/tab.ts';
+import { launchChromium, writeWebp } from './chromium.mjs';
 
 /** File → the address after `/d/evictrank-`, and the height in pixels. */
 const pictures = {

@@ -1,4 +1,4 @@
-// Runs a TypeScript file of this repository from its source: node scripts/run.mjs demo/fill.ts [arguments]
+// Runs a TypeScript file that imports JSX, which Node.js can't read: node scripts/run.mjs scripts/docs/main.ts
 import { resolve } from 'node:path';
 import { runnerImport } from 'vite';
 

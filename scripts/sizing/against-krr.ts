@@ -15,7 +15,7 @@ import { readText } from '../../src/base/foundation/files.ts';
 import { parseSamples } from './trace.ts';
 import { seriesOfTrace } from './trace-series.ts';
 
-const command = addClusterSize(new Command('node scripts/run.mjs scripts/sizing/against-krr.ts'))
+const command = addClusterSize(new Command('node scripts/sizing/against-krr.ts'))
   .argument('<KRR...>', 'the command that starts an installed KRR')
   .option('--trace <FILE>', 'use the first week of a trace instead of the demo')
   .parse();

@@ -1,4 +1,4 @@
-// The figures of docs/evidence.md for a trace file: node scripts/run.mjs scripts/sizing/main.ts TRACE.csv[.gz]
+// The figures of docs/evidence.md for a trace file: node scripts/sizing/main.ts TRACE.csv[.gz]
 import { describeError } from '../../src/base/foundation/errors.ts';
 import { fileLimits } from '../../src/base/foundation/file-limits.ts';
 import { readText } from '../../src/base/foundation/files.ts';
@@ -7,7 +7,7 @@ import { parseTrace, TraceError } from './trace.ts';
 
 const [file, ...rest] = process.argv.slice(2);
 if (file === undefined || rest.length > 0) {
-  console.error('usage: node scripts/run.mjs scripts/sizing/main.ts TRACE.csv[.gz]');
+  console.error('usage: node scripts/sizing/main.ts TRACE.csv[.gz]');
   process.exit(2);
 }
 try {

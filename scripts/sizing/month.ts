@@ -1,4 +1,4 @@
-// The month's table of docs/evidence.md: node scripts/run.mjs scripts/sizing/month.ts FOLDER
+// The month's table of docs/evidence.md: node scripts/sizing/month.ts FOLDER
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeError } from '../../src/base/foundation/errors.ts';
@@ -9,7 +9,7 @@ import { parseTrace, TraceError } from './trace.ts';
 
 const [folder, ...rest] = process.argv.slice(2);
 if (folder === undefined || rest.length > 0) {
-  console.error('usage: node scripts/run.mjs scripts/sizing/month.ts FOLDER');
+  console.error('usage: node scripts/sizing/month.ts FOLDER');
   process.exit(2);
 }
 try {

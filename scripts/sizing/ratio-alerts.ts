@@ -1,4 +1,4 @@
-// Compares the ratio alert with two plain rules: node scripts/run.mjs scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]
+// Compares the ratio alert with two plain rules: node scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]
 
 import { describeError } from '../../src/base/foundation/errors.ts';
 import { fileLimits } from '../../src/base/foundation/file-limits.ts';
@@ -167,8 +167,7 @@ function score(series: readonly (readonly number[])[], rule: Rule): Record<strin
 
 try {
   const [file] = process.argv.slice(2);
-  if (file === undefined)
-    throw new TraceError('usage: node scripts/run.mjs scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]');
+  if (file === undefined) throw new TraceError('usage: node scripts/sizing/ratio-alerts.ts TRACE.csv[.gz]');
   const { minutes, series } = parseSamples(await readText(file, fileLimits.snapshotBytes));
   if (minutes.length <= week || minutes.some((minute, i) => minute !== 5 * i))
     throw new TraceError('the trace needs more than a week in steps of five minutes');

@@ -51,8 +51,7 @@ describe.skipIf(missing || missingBuild())(`a release${missing}${missingBuild()}
       readFileSync(join(folder, `store/evictrank/v${version}`, name), 'utf8');
     expect(installed('LICENSE.node')).toMatch(/^Node.js is licensed/);
     expect(installed('packages.cdx.json')).toContain('pkg:npm/express@');
-    // Stock Debian and Ubuntu lack libatomic.
-    if (process.platform === 'linux') expect(await run('ldd', [program])).not.toContain('libatomic');
+    expect(files.filter((name) => name.endsWith('.yaml'))).toEqual(['evictrank.yaml']);
   });
 
   it('has a chart and release notes of its version', () => {

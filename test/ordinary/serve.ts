@@ -1,4 +1,4 @@
-/** Serves the ordinary cluster for two hours, and prints the flags that read it: node scripts/run.mjs test/ordinary/serve.ts [STYLE] */
+/** Serves the ordinary cluster for two hours, and prints the flags that read it: node test/ordinary/serve.ts [STYLE] */
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { hourMs } from '../../demo/cluster/units.ts';

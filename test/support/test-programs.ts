@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { findInPath } from '../../demo/tools.ts';
 import {
@@ -104,14 +103,11 @@ export async function obtainProgram(key: ProgramName, report?: Report): Promise<
   return obtainGoProgram(program);
 }
 
-/** Fills npm's cache with the tools that the test of the release runs. */
-async function obtainNpmPackages(): Promise<string> {
-  const manifest = readFileSync('package.json', 'utf8');
-  const releaseTools =
-    `${manifest}${readFileSync('scripts/release.mjs', 'utf8')}`.match(/\b(node|postject)@\d[\w.-]+/g) ?? [];
-  const key = createHash('sha256').update(releaseTools.join()).digest('hex');
-  return obtain(`npm-${key.slice(0, 12)}`, async () => {
-    for (const tool of releaseTools) await run('npx', ['--yes', tool, '--help']);
+/** Fills npm's cache with the Node that the test of the release runs. */
+function obtainReleaseNode(): Promise<string> {
+  const [node = 'node'] = /\bnode@[\d.]+/.exec(readFileSync('package.json', 'utf8')) ?? [];
+  return obtain(`npm-${node}`, async () => {
+    await run('npx', ['--yes', node, '--help']);
   });
 }
 
@@ -130,7 +126,7 @@ export async function obtainTestPrograms(report: Report, isNeeded: (key: string)
       missing: missingPip,
       get: () => obtainPackage(name),
     })),
-    { key: 'npm', name: 'npm packages of a release', missing: '', get: obtainNpmPackages },
+    { key: 'npm', name: 'the Node.js of a release', missing: '', get: obtainReleaseNode },
   ].filter(({ key }) => isNeeded(key));
   for (const [index, { name, missing, get }] of steps.entries()) {
     report(`[${index + 1}/${steps.length}] ${name}${missing}`);

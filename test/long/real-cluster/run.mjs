@@ -1,8 +1,4 @@
-// Runs a module of this folder from its TypeScript source: node test/long/real-cluster/run.mjs main.ts [arguments]
-import { fileURLToPath } from 'node:url';
-import { runnerImport } from 'vite';
-
+// Runs a module of this folder: node test/long/real-cluster/run.mjs main.ts [arguments]
 const [name, ...args] = process.argv.slice(2);
-const path = fileURLToPath(new URL(name, import.meta.url));
-const { module } = await runnerImport(path, { configFile: false, logLevel: 'warn' });
-await module.run(args);
+const { run } = await import(new URL(name, import.meta.url));
+await run(args);

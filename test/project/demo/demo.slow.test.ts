@@ -15,7 +15,7 @@ class Demo {
   readonly child: ChildProcess;
 
   constructor(...args: readonly string[]) {
-    const demo = ['scripts/run.mjs', 'demo/main.ts', ...args];
+    const demo = ['demo/main.ts', ...args];
     this.child = spawn(process.execPath, demo, { stdio: ['ignore', 'pipe', 'pipe'] });
     onTestFinished(async () => {
       this.child.kill();

@@ -9,7 +9,8 @@ import { changeTableTitle, workloadTableTitle } from '../../dashboards/source/wo
 import { caseNodes } from '../../demo/cluster/demo-nodes.ts';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { compareText } from '../../src/base/foundation/text.ts';
-import { earliestPlace } from '../../src/rank/ranking/workload-standings.ts';
+import { earliest, isBound, leadsOrder } from '../../src/base/kubelet/place.ts';
+import { earliestRank } from '../../src/rank/ranking/workload-standings.ts';
 import { isDanger } from '../../src/rank/ranking/worst-signal.ts';
 import { nearestDangerOf } from '../../src/show/answers/signals/nearest-threat.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
@@ -435,14 +436,14 @@ describe('on a real Prometheus with the demo cluster', () => {
       const row = rows.find((one) => one.Namespace === workload.namespace && one.Workload === workload.name);
       // Next to a pod of unknown priority, only rank 1 is known to be the earliest.
       const isOpen = pods.some(({ pod, now }) => pod.priority === undefined && now.rank === undefined);
-      const ranks = pods.flatMap(({ now }) => (isOpen && now.rank !== 1 ? [] : (now.rank ?? [])));
+      const ranks = pods.flatMap(({ now }) => (isOpen && !leadsOrder(now) ? [] : (earliest(now.rank) ?? [])));
       const ratio = requestBytes ? `${Math.round((100 * Number(peakBytes)) / requestBytes)}%` : 'No request';
       expect(row, workload.name).toMatchObject({
         'Peak / request': peakBytes === undefined || requestBytes === undefined ? '–' : ratio,
         'QoS class': pods[0]?.pod.qosClass ?? '–',
         'Earliest rank':
           ranks.length > 0
-            ? `${earliestPlace(pods).rankIsLowerBound ? '≥' : ''}${Math.min(...ranks)}`
+            ? `${isBound(earliestRank(pods)) ? '≥' : ''}${Math.min(...ranks)}`
             : isOpen
               ? '?'
               : '–',
@@ -775,7 +776,7 @@ describe('on a real Prometheus with the demo cluster', () => {
       if (isDanger(nearestDangerOf(ranked).state)) continue;
       const { node, complete, pods, podCounts } = ranked;
       const row = rows.find(({ Node }) => Node === node.name);
-      const first = pods.filter(({ now }) => now.rank === 1).map(({ pod }) => pod.name);
+      const first = pods.filter(({ now }) => leadsOrder(now)).map(({ pod }) => pod.name);
       expect(first.length > 0 ? first : ['–']).toContain(
         firstRows.find(({ Node }) => Node === node.name)?.Pod ?? '–',
       );

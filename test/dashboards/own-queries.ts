@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { earliest, leadsOrder } from '../../src/base/kubelet/place.ts';
 import type { RankedPod } from '../../src/rank/ranking/ranked-node.ts';
 import { startPrometheusWith } from '../support/prometheus.ts';
 import { scrapedSeries } from './exported-history.ts';
@@ -12,7 +13,7 @@ const queriesIn = (page: string): string[] =>
 type Values = Record<string, number>;
 
 const ratioOf = ({ peak }: RankedPod): number => peak.usageRequestRatio ?? Number.NaN;
-const isExposed = (one: RankedPod): boolean => ratioOf(one) > 1 && (one.now.rank ?? 4) <= 3;
+const isExposed = (one: RankedPod): boolean => ratioOf(one) > 1 && (earliest(one.now.rank) ?? 4) <= 3;
 const byPod = (pods: readonly RankedPod[], read: (one: RankedPod) => number): Values =>
   Object.fromEntries(pods.map((one) => [`${one.pod.namespace}/${one.pod.name}`, read(one)]));
 
@@ -34,9 +35,11 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
         pods.filter(
           (one) =>
             isExposed(one) ||
-            (one.pod.requestBytes === 0 && (one.now.rank ?? 4) <= 3 && one.now.group !== 'no_stats'),
+            (one.pod.requestBytes === 0 &&
+              (earliest(one.now.rank) ?? 4) <= 3 &&
+              one.now.group !== 'no_stats'),
         ),
-        ({ now }) => now.rank ?? 0,
+        ({ now }) => earliest(now.rank) ?? 0,
       ),
   ],
   [
@@ -65,7 +68,7 @@ const promises: readonly (readonly [string, (pods: readonly RankedPod[]) => Valu
     'first in line within their request',
     (pods) =>
       byPod(
-        pods.filter(({ now }) => now.rank === 1 && now.group === 'within_request'),
+        pods.filter(({ now }) => leadsOrder(now) && now.group === 'within_request'),
         () => 1,
       ),
   ],

@@ -1,4 +1,5 @@
 /** The table of ratio, QoS class, group and rank, and the advice for a workload, are the same wherever users read them. */
+
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { podTableTitle, unrankedTableTitle } from '../../dashboards/source/pod-tables.ts';
@@ -10,7 +11,8 @@ import { hourMs, minuteMs } from '../../demo/cluster/units.ts';
 import { remoteWrite } from '../../demo/remote-write.ts';
 import { priorityClassesFlag } from '../../demo/service.ts';
 import { formatMebibytes } from '../../src/base/foundation/byte-text.ts';
-import { isRankOpen } from '../../src/base/kubelet/unknown-priority.ts';
+import { seal } from '../../src/base/foundation/sealed.ts';
+import { isRankOpen } from '../../src/base/kubelet/place.ts';
 import type { PodList } from '../../src/show/answers/pods/pods.ts';
 import type { WorkloadList } from '../../src/show/answers/workloads/workloads.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
@@ -162,7 +164,7 @@ describe('ratio, class, group and rank of every pod, with compact metrics', () =
     const twice = known.filter((pod) => isRankOpen(pod) && pod.peakRequestRatio !== null);
     expect(shown).toHaveLength(known.length + twice.length);
     const named = known.map((pod) =>
-      pod.rankIsLowerBound ? { ...pod, rank: Math.min(Number(pod.rank), highestBound) } : pod,
+      pod.rankIsLowerBound ? { ...pod, rank: seal(Math.min(Number(pod.rank), highestBound)) } : pod,
     );
     expect(Object.fromEntries(shown)).toEqual(expected(named));
     const bounds = tables.flat().filter((row) => row['Memory rank']?.startsWith('≥'));

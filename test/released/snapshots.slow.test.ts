@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
+import { earliest } from '../../src/base/kubelet/place.ts';
 import { readSnapshotFile } from '../../src/sources/snapshot-file/file.ts';
 import { startSession } from '../show/cli/session.ts';
 import { lastRelease, recorded } from './releases.ts';
@@ -57,7 +58,7 @@ describe.each(['d30709b', '6876542', lastRelease])('a snapshot of %s', (commit) 
         if (rest.windowCoverageRatio === 1)
           expect(found).toMatchObject({ peak: measured(peak), timeOverRequestRatio });
         if (isAssumed(pod)) expect(found.now.rank).toBeNull();
-        else expect(found.now.rank ?? 0).toBeLessThanOrEqual(now.rank ?? 0);
+        else expect(earliest(found.now.rank) ?? 0).toBeLessThanOrEqual(now.rank ?? 0);
       }
     }
   });

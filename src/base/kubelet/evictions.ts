@@ -1,6 +1,7 @@
 import { type Headroom, leastFreed, type MemoryCandidate, mostFreed, nearestThreshold } from './headroom.ts';
+import { isRankOpen, type Rank } from './place.ts';
 import type { RankedCandidate } from './rank.ts';
-import { isRankOpen, mayOvertake } from './unknown-priority.ts';
+import { mayOvertake } from './unknown-priority.ts';
 
 /**
  * How much more memory a node's pods can use before the kubelet evicts each pod: the headroom plus what earlier
@@ -49,7 +50,7 @@ function distancesFrom(
   let reachBytes = headroomBytes;
   /** The memory that the pods of the current rank free. It counts only for later ranks. */
   let rankBytes = 0;
-  let rank: number | undefined;
+  let rank: Rank | undefined;
   return ranked.map(({ candidate, standing }) => {
     if (standing.rank === undefined) {
       if (!candidate.isProtected) rankBytes += freedBy(candidate);

@@ -1,4 +1,6 @@
 import { compareText } from '../foundation/text.ts';
+import type { ComparatorGroup } from './place.ts';
+import { exactRank, type Rank } from './place.ts';
 
 /** A pod as the kubelet's comparators see it. `usage` and `request` are in bytes, inodes or processes. */
 export interface EvictionCandidate {
@@ -13,18 +15,13 @@ export interface EvictionCandidate {
   readonly isProtected: boolean;
 }
 
-/** Groups in eviction order; `protected` pods are never evicted. */
-export type ComparatorGroup = 'no_stats' | 'exceeds_request' | 'within_request' | 'protected';
-
 /** The comparator that puts a pod before the next one; `tie` = none. */
 export type DecidedBy = 'no_stats' | 'exceeds_request' | 'priority' | 'over_request' | 'tie';
 
 /** Rank 1 is evicted first. Tied pods share a rank (1, 2, 2, 4). Protected pods have none. */
 export interface Standing {
   readonly group: ComparatorGroup;
-  readonly rank: number | undefined;
-  /** Set if a pod of unknown priority may be evicted earlier, so that the rank is only the earliest possible. */
-  readonly rankIsLowerBound?: true;
+  readonly rank: Rank | undefined;
   /** True: another pod has the same rank. */
   readonly tied: boolean;
   /** undefined for the last evictable pod and for protected ones. */
@@ -113,7 +110,7 @@ export function rankCandidates<T extends EvictionCandidate>(
       Number(a.isProtected) - Number(b.isProtected) || compareByPolicy(a, b, policy) || compareNames(a, b),
   );
   const ranked: RankedCandidate<T>[] = [];
-  let rank = 1;
+  let rank = exactRank(1);
   let decidedBefore: DecidedBy | undefined;
   for (const candidate of ordered) {
     const index = ranked.length;
@@ -121,7 +118,7 @@ export function rankCandidates<T extends EvictionCandidate>(
       ranked.push({ candidate, standing: PROTECTED });
       continue;
     }
-    if (decidedBefore !== 'tie') rank = index + 1;
+    if (decidedBefore !== 'tie') rank = exactRank(index + 1);
     const next = ordered[index + 1];
     const decidedBy =
       next === undefined || next.isProtected ? undefined : decidingCriterion(candidate, next, policy);

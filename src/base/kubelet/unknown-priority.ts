@@ -5,6 +5,7 @@
  * The pod itself keeps its group, but has a rank only if every value gives it the same one.
  */
 
+import { earliest, isRankOpen, type Place, rankOrLater } from './place.ts';
 import {
   compareByPolicy,
   type EvictionCandidate,
@@ -40,13 +41,13 @@ export function rankPods<T extends PodToRank>(
   );
   const isOpen = order.map(({ candidate: latest }) => {
     if (hasPriority(latest.pod) || latest.isProtected) return false;
-    const earliest = { ...latest, priority: Number.NEGATIVE_INFINITY };
+    const atEarliest = { ...latest, priority: Number.NEGATIVE_INFINITY };
     // Pods of one class keep their order at any value.
     return order.some(
       ({ candidate: other }) =>
         !other.isProtected &&
         (hasPriority(other.pod) || other.priorityClass !== latest.priorityClass) &&
-        compareByPolicy(earliest, other, policy) < 0 &&
+        compareByPolicy(atEarliest, other, policy) < 0 &&
         compareByPolicy({ ...latest, priority: Number.POSITIVE_INFINITY }, other, policy) > 0,
     );
   });
@@ -55,33 +56,19 @@ export function rankPods<T extends PodToRank>(
     const isGuessed = isOpen[i + 1] && standing.decidedBy === 'priority';
     return isGuessed ? { ...standing, decidedBy: undefined } : standing;
   });
-  const withBound = boundMarker(standings);
-  return order.map(({ candidate: { pod } }, i) => ({
-    candidate: pod,
-    standing: withBound(standings[i] as Standing),
-  }));
+  const bounded = withBounds(standings);
+  return order.map(({ candidate: { pod } }, i) => ({ candidate: pod, standing: bounded[i] as Standing }));
 }
 
-/** Returns a function that marks a place of this order if its rank is only the earliest possible. */
-export function boundMarker(order: readonly Place[]): <T extends Place>(place: T) => T {
+/** Makes a bound of each rank whose group has a pod without a rank. */
+export function withBounds<T extends Place & Pick<Standing, 'rank'>>(order: readonly T[]): readonly T[] {
   const openGroups = new Set(order.filter(isRankOpen).map(({ group }) => group));
-  return (place) =>
-    place.rank && openGroups.has(place.group) ? { ...place, rankIsLowerBound: true } : place;
+  return order.map((place) =>
+    place.rank && openGroups.has(place.group) ? { ...place, rank: rankOrLater(earliest(place.rank)) } : place,
+  );
 }
 
 const withoutRank: Omit<Standing, 'group'> = { rank: undefined, tied: false, decidedBy: undefined };
-
-/** A standing as a snapshot or an answer has it. */
-export interface Place {
-  readonly group?: Standing['group'] | null | undefined;
-  readonly rank?: number | null | undefined;
-  readonly rankIsLowerBound?: true | undefined;
-}
-
-/** Whether the pod can be evicted, and has no rank because its priority is unknown. */
-export function isRankOpen({ group, rank }: Place): boolean {
-  return !rank && !!group && group !== 'protected';
-}
 
 /** Whether the pod at `other` may be evicted before the one at `place`, although it is listed later. */
 export function mayOvertake(other: Place, place: Place): boolean {

@@ -1,4 +1,5 @@
 /** An entry of the list that commands, API, page, alerts and dashboards all show. */
+import type { Rank } from '../../base/kubelet/place.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { RowSignal } from '../../rank/ranking/signal-row.ts';
@@ -38,7 +39,7 @@ export interface Cause {
   /** The pod that contributes most. */
   readonly pod?: HitPod | undefined;
   /** If one pod is the cause: its rank in the eviction order for this danger. */
-  readonly rank?: number | undefined;
+  readonly rank?: Rank | undefined;
   readonly sentence: string;
 }
 

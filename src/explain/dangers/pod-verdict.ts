@@ -3,7 +3,7 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count } from '../../base/foundation/words.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
-import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
+import { isRankOpen, leadsOrder } from '../../base/kubelet/place.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { limitsSubject } from '../../rank/cluster/problems/problem.ts';
 import { isUnchecked } from '../../rank/inputs/facts/catalogue.ts';
@@ -159,7 +159,7 @@ function calm({ ranked: { pod, now }, node }: FoundPod): PodVerdict {
     );
   if (now.group === 'within_request' || isCriticalPod(pod)) return verdict('safe', `${left}.`);
   const is = certainlyFirst(node.pods)?.pod === pod ? 'is' : 'may be';
-  const mayBeFirst = now.rank === 1 || (isRankOpen(now) && now.group === node.pods[0]?.now.group);
+  const mayBeFirst = leadsOrder(now) || (isRankOpen(now) && now.group === node.pods[0]?.now.group);
   const isFirst = mayBeFirst && !lacksThreshold(node);
   return verdict('safe_for_now', `${left}${isFirst ? `, but this pod ${is} first in line` : ''}.`);
 }

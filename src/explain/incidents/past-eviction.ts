@@ -5,6 +5,7 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { sentences } from '../../base/foundation/words.ts';
+import { leadsOrder, movedUp, type Rank } from '../../base/kubelet/place.ts';
 import type { PodIdentity } from '../../rank/cluster/pods/pod-identity.ts';
 import type { CloseSamples } from '../../rank/inputs/incidents/close-samples.ts';
 import type { NodeHour } from '../../rank/inputs/incidents/node-hour.ts';
@@ -34,7 +35,7 @@ export function rankBefore(
   eviction: ScrapedEviction,
   evictions: readonly ScrapedEviction[],
   node: RankedNode,
-): number | undefined {
+): Rank | undefined {
   const gone = evictions.filter(
     (other) =>
       other.node === eviction.node &&
@@ -51,16 +52,15 @@ export function rankWithout(
   gone: readonly PodIdentity[],
   eviction: ScrapedEviction,
   node: RankedNode,
-): number | undefined {
+): Rank | undefined {
   const signal = diskOrPidSignalOf(eviction, node);
   const order: readonly Pick<PodInOrder, 'pod' | 'now'>[] | undefined = isForMemory(eviction)
     ? splitBySamples(eviction, node).node.pods
     : signal && node.signals[signal]?.order;
-  const rankOf = (ended: PodIdentity): number | undefined =>
+  const rankOfPod = (ended: PodIdentity): Rank | undefined =>
     order?.find(({ pod }) => mayBeSamePod(pod, ended))?.now.rank;
-  const rank = rankOf(eviction);
-  if (rank === undefined) return undefined;
-  return Math.max(1, rank - gone.filter((other) => (rankOf(other) ?? rank) < rank).length);
+  const rank = rankOfPod(eviction);
+  return rank && movedUp(rank, gone.map(rankOfPod));
 }
 
 function findEvicted(eviction: ScrapedEviction, { pods }: RankedNode): RankedPod | undefined {
@@ -150,14 +150,14 @@ function whyByLastMoments(
 }
 
 /** What the last scrape before an eviction for memory does not explain. */
-export function unexplainedBy({ headroom }: RankedNode, rank: number | undefined): readonly string[] {
+export function unexplainedBy({ headroom }: RankedNode, rank: Rank | undefined): readonly string[] {
   if (rank === undefined) return [];
   const { nodeBytes, podsBytes } = headroom;
   const leftBytes = nodeBytes === undefined ? 0 : Math.min(nodeBytes, podsBytes ?? nodeBytes);
   return sentences(
     leftBytes >= notableBytes &&
       `The node had ${readableBytes(leftBytes)} of headroom at the last scrape. Usage rose after it, or the kubelet has a higher threshold.`,
-    rank > 1 &&
+    !leadsOrder({ rank }) &&
       'No eviction was found for some pods ranked before this one, so the kubelet may have had another order.',
   );
 }

@@ -2,8 +2,8 @@
 
 import { requestText, sentences } from '../../base/foundation/words.ts';
 import { isOwnLimitSignal } from '../../base/kubelet/eviction-evidence.ts';
+import { isRankOpen, rankInWords } from '../../base/kubelet/place.ts';
 import { type DiskOrPidSignal, isDiskOrPidSignal } from '../../base/kubelet/threshold.ts';
-import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
 import type { Series } from '../../base/prometheus/client.ts';
 import { mountOf } from '../../rank/cluster/pods/disk-and-pids.ts';
 import { availableField } from '../../rank/inputs/catalogue/disk-inputs.ts';
@@ -143,11 +143,11 @@ function describePlace(place: PodInOrder | undefined, signal: DiskOrPidSignal): 
   if (place?.now.rank === undefined) {
     return 'Unknown: Prometheus does not have the usage or request of this pod for this signal. If the pod is still listed, kubectl evictrank pod explains its eviction message.';
   }
-  const { pod, now, usage, request = 0 } = place;
+  const { pod, usage, request = 0 } = place;
   if (usage === undefined) return 'It had no disk stats, and such pods are evicted first.';
   const requested =
     request === 0
       ? 'no ephemeral-storage request'
       : `an ephemeral-storage request of ${requestText(request)}`;
-  return `It had rank ${now.rank} for disk: it used ${amountText(usage, signal)}, with ${requested} and ${priorityText(pod)}. Pods over their request are evicted first, starting with the lowest priority.`;
+  return `It had ${rankInWords(place.now.rank, (position) => `rank ${position} for disk`)}: it used ${amountText(usage, signal)}, with ${requested} and ${priorityText(pod)}. Pods over their request are evicted first, starting with the lowest priority.`;
 }

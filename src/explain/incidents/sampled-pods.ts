@@ -1,4 +1,5 @@
 /** A pod that Prometheus has not sampled is not a pod without stats: the kubelet measures more often. */
+import { movedUp } from '../../base/kubelet/place.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
@@ -23,13 +24,13 @@ export function splitBySamples(eviction: ScrapedEviction, node: RankedNode): Sam
       eviction.afterMs - (createdAtMs(pod) ?? 0) < startingMs);
   const unsampled = node.pods.filter(({ pod, now }) => now.group === 'no_stats' && mayHaveRun(pod));
   if (unsampled.length === 0) return { node, unsampled };
+  const unsampledRanks = unsampled.map(({ now }) => now.rank);
   const pods = node.pods
     .filter((ranked) => !unsampled.includes(ranked))
     .map((ranked) => {
       const { rank } = ranked.now;
       if (rank === undefined) return ranked;
-      const ahead = unsampled.filter(({ now }) => (now.rank ?? 0) < rank).length;
-      return { ...ranked, now: { ...ranked.now, rank: rank - ahead } };
+      return { ...ranked, now: { ...ranked.now, rank: movedUp(rank, unsampledRanks) } };
     });
   const unknown = { rank: undefined, group: undefined, decidedBy: undefined };
   return {

@@ -1,5 +1,5 @@
 import { requestText, sentences } from '../../base/foundation/words.ts';
-import type { ComparatorGroup } from '../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../base/kubelet/place.ts';
 import type { EndingAdvice } from '../advice/remedies/ending-advice.ts';
 import { withMargin } from '../sizing/margin.ts';
 import { amountOf, comparableSizes } from './amounts.ts';

@@ -1,7 +1,8 @@
 /** Compares the order in a kubelet's log with the predicted one. */
 
 import { count, enumerate, ordinal, sentences } from '../../base/foundation/words.ts';
-import { isRankOpen, type PodToRank } from '../../base/kubelet/unknown-priority.ts';
+import { earliest, isRankOpen } from '../../base/kubelet/place.ts';
+import type { PodToRank } from '../../base/kubelet/unknown-priority.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import {
   type Decider,
@@ -78,7 +79,9 @@ function compareWith(node: RankedNode, logged: ReadonlySet<string>): OrderCompar
   const evictable = new Map(evictableOf(order).map((one) => [nameOf(one.candidate), one]));
   const actual = [...logged].flatMap((name) => evictable.get(name) ?? []);
   const predicted = [...evictable.values()].filter(({ candidate }) => logged.has(nameOf(candidate)));
-  const index = predicted.findIndex(({ standing }, i) => standing.rank !== actual[i]?.standing.rank);
+  const index = predicted.findIndex(
+    ({ standing }, i) => earliest(standing.rank) !== earliest(actual[i]?.standing.rank),
+  );
   const [kubelet, ours] = [actual[index], predicted[index]];
   return {
     cluster: node.node.cluster,

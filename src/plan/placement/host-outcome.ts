@@ -1,6 +1,7 @@
 /** What new pods do to the memory of a node. */
 
 import { add } from '../../base/kubelet/headroom.ts';
+import { type RankFields, rankFields } from '../../base/kubelet/place.ts';
 import { possibleEvictions, simulateEvictions } from '../../explain/advice/simulation/simulate.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
@@ -12,11 +13,10 @@ export interface PodSummary {
   readonly priority: number | undefined;
 }
 
-export interface HostOutcome {
+/** Its rank is that of the first new pod in the node's eviction order. */
+export interface HostOutcome extends RankFields {
   readonly node: string;
   readonly arrived: number;
-  /** The rank of the first new pod in the node's eviction order. */
-  readonly rank: number | undefined;
   readonly headroomBytes: number;
   /** Memory runs out on a node without a hard threshold, so the OOM killer acts instead of the kubelet. */
   readonly isOutOfMemory: boolean;
@@ -58,10 +58,11 @@ export function simulateArrivals(
     .map(({ candidate }) => summarize(candidate));
   return (some) => {
     const placedPods = new Set<Pod | undefined>(some);
+    const first = order.find(({ candidate }) => placedPods.has(pods[candidate.index]?.pod));
     return {
       node: node.node.name,
       arrived: some.length,
-      rank: order.find(({ candidate }) => placedPods.has(pods[candidate.index]?.pod))?.standing.rank,
+      ...rankFields(first?.standing.rank),
       headroomBytes: run.nearest.bytes,
       isOutOfMemory: run.thresholdBytes === 0 && run.nearest.bytes < 0,
       evicted,

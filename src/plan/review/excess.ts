@@ -3,7 +3,7 @@
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
-import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
+import { earliest, isBound, isRankOpen } from '../../base/kubelet/place.ts';
 import type { Target } from '../../explain/commands/spelling.ts';
 import type { PlanEntry } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
@@ -105,13 +105,13 @@ function exposureOf(
   const first = pods.flatMap((ranked) => {
     const { pod, now, peak } = ranked;
     const node =
-      [now, peak].some((place) => isAmongFirst(place.rank) || isRankOpen(place)) &&
+      [now, peak].some((place) => isAmongFirst(earliest(place.rank)) || isRankOpen(place)) &&
       nodes.get(joinKey(pod.cluster, pod.node));
-    return node ? { node, ranked, rank: now.rank } : [];
+    return node ? { node, ranked, rank: earliest(now.rank) } : [];
   });
   const places = sortBy(first, ({ rank }) => rank).flatMap(({ node, ranked, rank }) => {
     // An alert states the rank as a fact, so a rank that unknown priorities may change is left out.
-    if (ranked.now.rankIsLowerBound) return [];
+    if (isBound(ranked.now.rank)) return [];
     const { headroom } = node.signals['memory.available'];
     return rank && isAmongFirst(rank) && headroom !== undefined && !isEvictionOff(node)
       ? { rank, headroomBytes: Math.max(0, headroom) }

@@ -1,5 +1,5 @@
+import { earliest, isRankOpen } from '../../base/kubelet/place.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
-import { isRankOpen } from '../../base/kubelet/unknown-priority.ts';
 import type { RankedNode } from './ranked-node.ts';
 
 type QosCounts = Partial<Record<QosClass, number>>;
@@ -23,7 +23,7 @@ export function countQosInversions({ complete, pods }: RankedNode): number | und
   for (const { pod, now } of pods) {
     if (now.rank === undefined) continue;
     if (pod.qosClass === undefined) return undefined;
-    lastRank[pod.qosClass] = Math.max(lastRank[pod.qosClass], now.rank);
+    lastRank[pod.qosClass] = Math.max(lastRank[pod.qosClass], earliest(now.rank));
   }
   const lastOfLowerClass: Record<QosClass, number> = {
     BestEffort: 0,
@@ -32,6 +32,6 @@ export function countQosInversions({ complete, pods }: RankedNode): number | und
   };
   return pods.filter(
     ({ pod: { qosClass }, now: { rank } }) =>
-      qosClass !== undefined && rank !== undefined && rank < lastOfLowerClass[qosClass],
+      qosClass !== undefined && rank !== undefined && earliest(rank) < lastOfLowerClass[qosClass],
   ).length;
 }

@@ -6,7 +6,8 @@ import {
   nearestThreshold,
   subtract,
 } from '../../base/kubelet/headroom.ts';
-import { type ComparatorGroup, memoryPolicy, type Standing } from '../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../base/kubelet/place.ts';
+import { memoryPolicy, type Standing } from '../../base/kubelet/rank.ts';
 import { rankPods } from '../../base/kubelet/unknown-priority.ts';
 import type { KubeletLimits } from '../../base/kubernetes/kubelet-thresholds.ts';
 import type { Node } from '../cluster/nodes/cluster.ts';
@@ -153,7 +154,7 @@ function onBasis(
   usageBytes: number | undefined,
   requestBytes: number | undefined,
 ): PodOnBasis {
-  const place = {
+  return {
     group: standing?.group,
     rank: standing?.rank,
     tied: standing?.tied ?? false,
@@ -162,7 +163,6 @@ function onBasis(
     overRequestBytes: subtract(usageBytes, requestBytes),
     usageRequestRatio: divide(usageBytes, requestBytes),
   };
-  return standing?.rankIsLowerBound ? { ...place, rankIsLowerBound: true } : place;
 }
 
 function divide(a: number | undefined, b: number | undefined): number | undefined {

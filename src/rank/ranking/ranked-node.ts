@@ -1,7 +1,8 @@
 /** A node with its pods in eviction order: the rows of a ranking. */
 
 import type { Headroom } from '../../base/kubelet/headroom.ts';
-import type { ComparatorGroup, Standing } from '../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../base/kubelet/place.ts';
+import type { Standing } from '../../base/kubelet/rank.ts';
 import type { Node } from '../cluster/nodes/cluster.ts';
 import type { KeptScheduling } from '../cluster/nodes/scheduling.ts';
 import type { Pod } from '../cluster/pods/pod.ts';

@@ -1,6 +1,7 @@
 /** What unknown priorities leave open in the order of a node. */
 
-import { mayOvertake, type Place } from '../../base/kubelet/unknown-priority.ts';
+import { leadsOrder, type Place } from '../../base/kubelet/place.ts';
+import { mayOvertake } from '../../base/kubelet/unknown-priority.ts';
 
 /** The pods of unknown priority that may be evicted before this one. If there are any, its rank is only the earliest it can have. */
 export function rivalsOf<T extends { readonly now: Place }>(order: readonly T[], { now }: T): readonly T[] {
@@ -12,7 +13,7 @@ export function certainlyFirst<T extends { readonly now: Place; readonly peak?: 
   order: readonly T[],
   basis: 'now' | 'peak' = 'now',
 ): T | undefined {
-  const first = order.find((one) => one[basis]?.rank === 1);
-  const place = first?.[basis];
-  return place && order.some((other) => mayOvertake(other[basis] ?? {}, place)) ? undefined : first;
+  const placeOf = (one: T): Place => one[basis] ?? { rank: undefined };
+  const first = order.find((one) => leadsOrder(placeOf(one)));
+  return first && order.some((other) => mayOvertake(placeOf(other), placeOf(first))) ? undefined : first;
 }

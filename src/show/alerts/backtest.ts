@@ -1,5 +1,7 @@
 import { NotFoundError } from '../../base/foundation/errors.ts';
 import { hourMs } from '../../base/foundation/time.ts';
+import type { RankFields } from '../../base/kubelet/place.ts';
+import { leadsOrder, rankFields } from '../../base/kubelet/place.ts';
 import { hasSignal, isForMemory } from '../../explain/incidents/evictions.ts';
 import { assumedSignalCaveat } from '../../explain/incidents/history-wording.ts';
 import { rankBefore } from '../../explain/incidents/past-eviction.ts';
@@ -18,12 +20,12 @@ import {
 import { written } from '../answers/schema.ts';
 import { type FiredAlert, type ReplayRange, replayAlert } from './replay.ts';
 
-export type BacktestRow = EvictionRow & {
-  /** The pod's rank just before its eviction. */
-  readonly rank: number | null;
-  /** Null if no alert would have fired before. */
-  readonly alertLeadSeconds: number | null;
-};
+/** It has the pod's rank just before its eviction. */
+export type BacktestRow = EvictionRow &
+  RankFields & {
+    /** Null if no alert would have fired before. */
+    readonly alertLeadSeconds: number | null;
+  };
 
 export interface Backtest extends Pick<EvictionList, 'unattributed' | 'caveats'> {
   /** The evictions for lack of memory. */
@@ -75,7 +77,7 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
     const alert = alertsOn(eviction).find((one) => precedes(one, eviction));
     return written<BacktestRow>({
       ...evictionRow(eviction),
-      rank: ranked && rankBefore(eviction, evictionsOn(eviction), ranked),
+      ...rankFields(ranked && rankBefore(eviction, evictionsOn(eviction), ranked)),
       alertLeadSeconds: alert && (eviction.afterMs - alert.fromMs) / 1000,
     });
   });
@@ -89,7 +91,7 @@ export async function backtest(parts: RefreshParts, range: ReplayRange): Promise
   const leads = rows.flatMap(({ alertLeadSeconds }) => alertLeadSeconds ?? []).toSorted((a, b) => a - b);
   return {
     evictions: rows,
-    rankedFirst: rows.filter(({ rank }) => rank === 1).length,
+    rankedFirst: rows.filter(leadsOrder).length,
     warnedOf: leads.length,
     medianLeadSeconds: leads[leads.length >> 1],
     alerts: judged.length,

@@ -1,8 +1,10 @@
 /** Parts shared by several answers and requests. All of this appears in /openapi.json. */
+
 import { z } from 'zod';
 import { readAmount, readSize } from '../../base/foundation/amount.ts';
 import { describeError } from '../../base/foundation/errors.ts';
 import { nullForUnknown } from '../../base/foundation/json.ts';
+import type { Sealed } from '../../base/foundation/sealed.ts';
 
 /** Schemas with a name in the OpenAPI document. */
 export const answerSchemas = z.registry<{ readonly id: string }>();
@@ -34,12 +36,24 @@ export const bytes = z.number();
 export const bytesOrNull = bytes.nullable();
 export const sentences = z.array(z.string());
 
-export const rankIsLowerBound = z
-  .literal(true)
-  .optional()
-  .describe(
-    'Set if a pod of unknown priority may be evicted earlier. The rank is then the earliest possible.',
-  );
+/** Hides a number from the views, which print it through its type. The JSON has the plain number. */
+export function sealed(number: z.ZodNullable<z.ZodNumber>): z.ZodType<Sealed | null> {
+  return number as never;
+}
+
+/** The schema of `RankFields`. */
+export function rankShape(description?: string) {
+  const rank = z.int().nullable();
+  return {
+    rank: sealed(description === undefined ? rank : rank.describe(description)),
+    rankIsLowerBound: z
+      .literal(true)
+      .optional()
+      .describe(
+        'Set if a pod of unknown priority may be evicted earlier. The rank is then the earliest possible.',
+      ) as z.ZodType<true | undefined>,
+  };
+}
 
 export const kernelRank = z
   .int()

@@ -12,7 +12,7 @@ import {
   kernelRank,
   memorySignal,
   name,
-  rankIsLowerBound,
+  rankShape,
   readInput,
   requestSchemas,
   sentences,
@@ -69,8 +69,7 @@ const simulatedPodFields = {
   pod: z.string(),
   group: group.nullable().describe('null if the rank of the pod is unknown.'),
   decidedBy: decidedBy.nullable(),
-  rank: z.int().nullable().describe('With the changes, like usage and request.'),
-  rankIsLowerBound,
+  ...rankShape('With the changes, like usage and request.'),
   usageBytes: bytesOrNull,
   requestBytes: bytesOrNull,
 };

@@ -1,4 +1,5 @@
 import { evictedReason } from '../../base/kubelet/eviction-evidence.ts';
+import { earliest } from '../../base/kubelet/place.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { hasSignal } from '../../explain/incidents/evictions.ts';
 import { rankWithout } from '../../explain/incidents/past-eviction.ts';
@@ -115,7 +116,7 @@ function findPods(
 }
 
 function rankLabel({ node, gone }: NoticedEnd, eviction: ScrapedEviction): string {
-  const rank = rankWithout(gone, eviction, node);
+  const rank = earliest(rankWithout(gone, eviction, node));
   if (rank === undefined) return 'unknown';
   return rank > lastRank ? 'later' : String(rank);
 }

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { quantityOfBytes } from '../../base/foundation/quantity.ts';
+import { exactRank } from '../../base/kubelet/place.ts';
 import { recommendRequest } from '../../explain/sizing/recommendation.ts';
 import type { Node } from '../../rank/cluster/nodes/cluster.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
@@ -33,7 +34,7 @@ const amount = known(number);
 
 const storedPlace = z.object({
   group: known(z.enum(['no_stats', 'exceeds_request', 'within_request', 'protected'])),
-  rank: known(z.int().min(1)),
+  rank: known(z.int().min(1).transform(exactRank)),
   tied: z.boolean(),
   decidedBy: known(z.enum(['no_stats', 'exceeds_request', 'priority', 'over_request', 'tie'])),
   usageBytes: amount,

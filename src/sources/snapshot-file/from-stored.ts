@@ -1,6 +1,7 @@
 /** Converts format 4 to a snapshot. What a file of an earlier release lacks is filled in here. */
 
-import { boundMarker } from '../../base/kubelet/unknown-priority.ts';
+import { exactRank } from '../../base/kubelet/place.ts';
+import { withBounds } from '../../base/kubelet/unknown-priority.ts';
 import type { HourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PodOnBasis, RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
@@ -80,12 +81,12 @@ function readNode(node: StoredNode): RankedNode['node'] {
 /** Per-pod objects are built by literals, which are faster and smaller than picked fields. */
 function readRankedPods(pods: readonly StoredRankedPod[]): RankedPod[] {
   // Which ranks are lower bounds follows from the order, so it is not stored.
-  const markNow = boundMarker(pods.map(({ now }) => now));
-  const markPeak = boundMarker(pods.map(({ peak }) => peak));
-  return pods.map((ranked) => ({
+  const now = withBounds(pods.map(({ now }) => readPlace(now)));
+  const peak = withBounds(pods.map(({ peak }) => readPlace(peak)));
+  return pods.map((ranked, i) => ({
     pod: readPod(ranked.pod),
-    now: markNow(readPlace(ranked.now)),
-    peak: markPeak(readPlace(ranked.peak)),
+    now: now[i] as PodOnBasis,
+    peak: peak[i] as PodOnBasis,
     distanceBytes: ranked.distanceBytes,
     distanceAtMostBytes: ranked.distanceAtMostBytes,
     timeOverRequestRatio: ranked.timeOverRequestRatio,
@@ -96,7 +97,7 @@ function readRankedPods(pods: readonly StoredRankedPod[]): RankedPod[] {
 function readPlace(place: StoredPlace): PodOnBasis {
   return {
     group: place.group,
-    rank: place.rank,
+    rank: place.rank === undefined ? undefined : exactRank(place.rank),
     tied: place.tied,
     decidedBy: place.decidedBy,
     usageBytes: place.usageBytes,

@@ -1,6 +1,7 @@
 /** Converts a snapshot to format 4. */
 
 import { nullForUnknown } from '../../base/foundation/json.ts';
+import { earliest } from '../../base/kubelet/place.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PodOnBasis, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import type { SavedNode, SavedSnapshot } from '../../rank/ranking/snapshot.ts';
@@ -95,7 +96,7 @@ function storedRankedPod(ranked: RankedPod): StoredRankedPod {
 function storedPlace(place: PodOnBasis): StoredPlace {
   return {
     group: place.group,
-    rank: place.rank,
+    rank: earliest(place.rank),
     tied: place.tied,
     decidedBy: place.decidedBy,
     usageBytes: place.usageBytes,

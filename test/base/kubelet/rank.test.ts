@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { earliest } from '../../../src/base/kubelet/place.ts';
 import {
   compareByPolicy,
   type EvictionCandidate,
@@ -179,7 +180,7 @@ describe('for any pods', () => {
           expect(sameRank).toEqual(equals);
           expect(one.standing.tied).toBe(equals.length > 1);
           expect(one.standing.rank).toBeLessThanOrEqual(index + 1);
-          expect(evictable[(one.standing.rank ?? 0) - 1]?.standing.rank).toBe(one.standing.rank);
+          expect(evictable[(earliest(one.standing.rank) ?? 0) - 1]?.standing.rank).toBe(one.standing.rank);
         });
       }),
     );

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
+import { leadsOrder } from '../../../src/base/kubelet/place.ts';
 import { describeSystemUse, findSystemUse } from '../../../src/explain/advice/causes/system-use.ts';
 import { describeNode } from '../../../src/explain/advice/nodes/node-state.ts';
 import { nodeActions, podActions, whyNoRequest } from '../../../src/explain/advice/planner/actions.ts';
@@ -203,7 +204,7 @@ describe('the actions for a node', () => {
         advised++;
         const [, namespace, name] = /-n (\S+) (\S+)$/.exec(deletion.command) ?? [];
         const deleted = node.pods.find(({ pod }) => pod.name === name && pod.namespace === namespace);
-        const first = node.pods.find(({ now }) => now.rank === 1);
+        const first = node.pods.find(({ now }) => leadsOrder(now));
         expect(deleted?.now.rank).toBeDefined();
         expect(deleted?.pod.priority).toBeLessThanOrEqual(first?.pod.priority ?? Number.NaN);
       }),
@@ -234,6 +235,12 @@ describe('the actions for a pod', () => {
     const explained = { explanation, warnings: [], limitActions: [] };
     const steps = podSteps({ explained, found, snapshot, verdict: podVerdict(found, undefined, snapshot) });
     expect(steps.map(({ command }) => command)).toEqual(['kubectl evictrank n1', raise.command]);
+  });
+
+  test('name the rank before the change as a bound, if an unknown priority may change it', () => {
+    const open = { ...thumbnailer, priority: undefined, priorityClass: 'edge' };
+    const [action] = actionsFor('checkout-1', worldOf(2000, [open, checkout, calm]));
+    expect(action?.effect).toContain('3rd of 3 to be evicted instead of 1st at the earliest');
   });
 
   test('raise an exceeded request, permanently and in place', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
+import { earliest } from '../../../src/base/kubelet/place.ts';
 import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
 import {
   nearestDangerOf,
@@ -59,7 +60,10 @@ function dangers(situation: Parameters<typeof nodeWith>[0]) {
   return Object.fromEntries(
     node.pods.map((ranked) => {
       const danger = podDanger({ node, ranked });
-      return [ranked.pod.name, danger && `${danger.cause} ${danger.state} ${danger.rank} ${danger.distance}`];
+      return [
+        ranked.pod.name,
+        danger && `${danger.cause} ${danger.state} ${earliest(danger.rank)} ${danger.distance}`,
+      ];
     }),
   );
 }

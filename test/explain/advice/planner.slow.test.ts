@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readableBytes } from '../../../src/base/foundation/byte-text.ts';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
+import { leadsOrder } from '../../../src/base/kubelet/place.ts';
 import { nodeActions, podActions, whyNoRequest } from '../../../src/explain/advice/planner/actions.ts';
 import { planProtection } from '../../../src/explain/advice/planner/protection.ts';
 import { findCounterfactuals } from '../../../src/explain/advice/remedies/counterfactuals.ts';
@@ -252,7 +253,7 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
 
   test('evictions', () =>
     forClusters(function* (pods, snapshot, grownBytes) {
-      for (const found of everyPod(snapshot).filter(({ ranked }) => ranked.now.rank === 1)) {
+      for (const found of everyPod(snapshot).filter(({ ranked }) => leadsOrder(ranked.now))) {
         const { pod } = found.ranked;
         const { remedies, replay } = pastPlanOf(found, snapshot, grownBytes);
         for (const remedy of remedies) {

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareText } from '../../../src/base/foundation/text.ts';
+import { earliest, isBefore } from '../../../src/base/kubelet/place.ts';
 import { explainPod, type PodExplanation } from '../../../src/explain/advice/explain/pod-explanation.ts';
 import type { Node } from '../../../src/rank/cluster/nodes/cluster.ts';
 import type { Pod } from '../../../src/rank/cluster/pods/pod.ts';
@@ -175,7 +176,7 @@ describe('every explanation', () => {
             return;
           }
           counted += numbers.length;
-          expect(numbers.reduce((sum, number) => sum + number, 0)).toBe(now.rank - 1);
+          expect(numbers.reduce((sum, number) => sum + number, 0)).toBe(earliest(now.rank) - 1);
         }),
       ),
     );
@@ -213,13 +214,13 @@ describe('every explanation', () => {
               same.map(({ pod }) => `${pod.namespace}/${pod.name}`).toSorted(compareText),
             );
             expect(neighbors).toHaveLength(
-              Number(others.some((other) => (other[basis].rank ?? rank) < rank)) +
-                Number(others.some((other) => (other[basis].rank ?? rank) > rank)),
+              Number(others.some((other) => isBefore(other[basis].rank, rank))) +
+                Number(others.some((other) => isBefore(rank, other[basis].rank))),
             );
             for (const { other, own, others: theirs, decidedBy, rank: otherRank, sentence } of neighbors) {
               expect(own).toEqual(values);
               const [first, second] = other === 'after' ? [own, theirs] : [theirs, own];
-              expect(Math.sign((otherRank ?? rank) - rank)).toBe(other === 'after' ? 1 : -1);
+              expect(Math.sign(Number(otherRank) - earliest(rank))).toBe(other === 'after' ? 1 : -1);
               const differs = {
                 no_stats: first.exceedsRequest === undefined && second.exceedsRequest !== undefined,
                 exceeds_request: first.exceedsRequest === true && second.exceedsRequest === false,

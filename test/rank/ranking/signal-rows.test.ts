@@ -1,4 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
+import { leadsOrder } from '../../../src/base/kubelet/place.ts';
 import { parseThresholdStatement } from '../../../src/base/kubelet/threshold.ts';
 import { rankNode } from '../../../src/rank/ranking/rank-node.ts';
 import type { SignalRow } from '../../../src/rank/ranking/signal-row.ts';
@@ -37,7 +38,7 @@ function ranked(available = 500, pods = users) {
   });
 }
 
-const firstOf = (row: SignalRow | undefined) => row?.order?.find(({ now }) => now.rank === 1)?.pod.name;
+const firstOf = (row: SignalRow | undefined) => row?.order?.find(({ now }) => leadsOrder(now))?.pod.name;
 
 it.each([
   ['memory.available', 'cache'],

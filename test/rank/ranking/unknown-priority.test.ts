@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { earliest, rankText } from '../../../src/base/kubelet/place.ts';
 import { explainPod } from '../../../src/explain/advice/explain/pod-explanation.ts';
 import { describeNode } from '../../../src/explain/advice/nodes/node-state.ts';
 import { planProtection } from '../../../src/explain/advice/planner/protection.ts';
@@ -42,14 +43,15 @@ describe('a pod whose PriorityClass has an unknown value', () => {
   ];
   const snapshot = onOneNode([gateway, ...others]);
   const evicting = onOneNode([gateway, ...others], 1950);
-  const places = (one: Snapshot) => nodeIn(one).pods.map(({ pod, now }) => [pod.name, now.group, now.rank]);
+  const places = (one: Snapshot) =>
+    nodeIn(one).pods.map(({ pod, now }) => [pod.name, now.group, rankText(now)]);
 
   test('keeps its group, has no rank, and leaves the others their earliest rank', () => {
     expect(places(snapshot)).toEqual([
-      ['api', 'exceeds_request', 1],
-      ['cart', 'exceeds_request', 2],
-      ['gateway', 'exceeds_request', undefined],
-      ['db', 'within_request', 4],
+      ['api', 'exceeds_request', '≥1'],
+      ['cart', 'exceeds_request', '≥2'],
+      ['gateway', 'exceeds_request', '?'],
+      ['db', 'within_request', '4'],
     ]);
   });
 
@@ -143,7 +145,7 @@ test('no value of the unknown classes contradicts a rank, a distance or a simula
         const real = truths.flatMap(({ pods }) => pods.filter((one) => one.pod.name === pod.name));
         const ranks = real.map((one) => Number(one.now.rank));
         const isOpen = pod.priority === undefined && new Set(ranks).size > 1;
-        expect(now.rank).toBe(isOpen ? undefined : Math.min(...ranks));
+        expect(earliest(now.rank)).toBe(isOpen ? undefined : Math.min(...ranks));
         expect(Math.min(...real.map((one) => Number(one.distanceBytes)))).toBeGreaterThanOrEqual(
           distanceBytes,
         );

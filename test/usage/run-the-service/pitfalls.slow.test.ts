@@ -173,7 +173,7 @@ describe.each(Object.entries(backends))('on %s', (name, start) => {
     expect((await service.get('/api/v1/nodes/ip-10-0-0-1')).status).toBe(400);
     const ranksOf = async (cluster: string) => {
       const ladder = await service.json<MemoryOrder>(`/api/v1/nodes/ip-10-0-0-1?cluster=${cluster}`);
-      return [ladder.complete, ...ladder.pods.map(({ rank, pod }) => `${rank} ${pod}`)];
+      return [ladder.complete, ...ladder.pods.map(({ rank, pod }) => `${String(rank)} ${pod}`)];
     };
     expect(await ranksOf('plain')).toEqual([true, '1 over', '2 none', '3 within']);
     expect(await ranksOf('jobs')).toEqual([true, '1 over', '2 none', '3 within']);

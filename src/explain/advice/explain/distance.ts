@@ -1,5 +1,6 @@
 import { size } from '../../../base/foundation/words.ts';
 import { type NearestThreshold, nearestThreshold } from '../../../base/kubelet/headroom.ts';
+import { earliest, isBound } from '../../../base/kubelet/place.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { NodeOrder } from '../nodes/node-order.ts';
@@ -49,9 +50,9 @@ function sentenceOf(
   const soft = node.softThreshold === undefined ? '' : ` ${softText(node.softThreshold)}.`;
   const { distanceBytes } = ranked;
   const distance =
-    distanceBytes && ranked.now.rankIsLowerBound
+    distanceBytes && isBound(rank)
       ? `At least another ${size(distanceBytes)}. It is more if pods of unknown priority are evicted before it.`
-      : howFar(ranked, rank - 1, nearest, isPast);
+      : howFar(ranked, earliest(rank) - 1, nearest, isPast);
   return `${distance}${assumption}${soft}`;
 }
 

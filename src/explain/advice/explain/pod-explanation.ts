@@ -1,9 +1,9 @@
 import { requestText, sentences } from '../../../base/foundation/words.ts';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import { explainQosClass } from '../../../base/kubelet/qos.ts';
 import type { PodDetail } from '../../../rank/cluster/pods/pod-detail.ts';
 import { orderWarning } from '../../../rank/cluster/problems/order-doubts.ts';
 import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { arePeaksKnown, historyProgress } from '../../../rank/ranking/window-coverage.ts';
@@ -103,8 +103,7 @@ function explainBasis(
   return {
     basis,
     group,
-    rank,
-    ...boundOf(ranked[basis]),
+    ...rankFields(rank),
     rankedPods: evictable?.length,
     usageBytes,
     values: entry && comparedValues(entry.candidate),

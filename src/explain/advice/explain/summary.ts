@@ -2,7 +2,8 @@
 
 import { count, enumerate, ordinalWord, sentences, size } from '../../../base/foundation/words.ts';
 import { SYSTEM_CRITICAL_PRIORITY } from '../../../base/kubelet/critical.ts';
-import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
+import { earliest, isBound, leadsOrder, rankInWords } from '../../../base/kubelet/place.ts';
 import { atLatest } from '../../../base/kubelet/unknown-priority.ts';
 import { exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
@@ -25,20 +26,19 @@ export function summarize(
   if (rank === undefined) return `No rank: ${whyRankIsOpen(ranked.pod)}. ${priorityStep}`;
   const evictable = evictableOf(order);
   const tied = evictable.filter(({ standing }) => standing.rank === rank).length - 1;
-  const place = rank === evictable.length ? 'Last' : ordinalWord(rank);
+  const placeOnNode = (position: number): string =>
+    `${position === evictable.length ? 'Last' : ordinalWord(position)} of ${evictable.length} on ${node.node.name}`;
   const shared = tied === 0 ? '' : ` (tied with ${count(tied, 'other')})`;
-  const isEarliest = entry.standing.rankIsLowerBound;
   const head =
     evictable.length === 1
       ? `The only pod on ${node.node.name} that the kubelet could evict`
-      : `${place} of ${evictable.length} on ${node.node.name}${isEarliest ? ' at the earliest' : ''}${shared}`;
+      : `${rankInWords(rank, placeOnNode)}${shared}`;
   const verbs = verbsFor(isPast);
-  const why =
-    rank === 1
-      ? isEarliest
-        ? ''
-        : whyFirst(group, verbs)
-      : `; ${isPast ? 'ranked' : 'evicted'} before it: ${whoIsBefore(entry, evictable)}`;
+  const why = leadsOrder(entry.standing)
+    ? isBound(rank)
+      ? ''
+      : whyFirst(group, verbs)
+    : `; ${isPast ? 'ranked' : 'evicted'} before it: ${whoIsBefore(entry, evictable)}`;
   return `${head}: ${groupClause(ranked, group, verbs)}${evictable.length === 1 ? '' : why}.`;
 }
 
@@ -87,8 +87,8 @@ function whyFirst(group: ComparatorGroup, { is, has }: Verbs): string {
 
 /** Describes the pods that are evicted earlier. It counts all of them, so that the numbers add up to this pod's rank. */
 function whoIsBefore({ candidate, standing }: NodeOrder[number], evictable: NodeOrder): string {
-  const { group, rank = 0 } = standing;
-  const before = evictable.slice(0, rank - 1);
+  const { group, rank } = standing;
+  const before = evictable.slice(0, (earliest(rank) ?? 0) - 1);
   const ofGroup = before.filter((other) => other.standing.group === group);
   const lower = ofGroup.filter(
     (other) => atLatest(other.candidate).priority < atLatest(candidate).priority,

@@ -1,6 +1,7 @@
 /** Ranks one node of a snapshot again, as it is or with one pod changed, and explains the order. */
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
+import { isBefore, type RankFields, rankFields } from '../../../base/kubelet/place.ts';
 import {
   type DecidedBy,
   decidingCriterion,
@@ -55,7 +56,7 @@ export function nameOf({ namespace, name }: Pick<PodToRank, 'namespace' | 'name'
   return `${namespace}/${name}`;
 }
 
-export interface RankOnNode extends Pick<Standing, 'group' | 'rank' | 'rankIsLowerBound' | 'tied'> {
+export interface RankOnNode extends Pick<Standing, 'group' | 'tied'>, RankFields {
   /** The number of evictable pods on the node. */
   readonly rankedPods: number;
 }
@@ -78,10 +79,9 @@ export function comparedValues({ usage, request, priority }: PodToRank) {
 export function findNeighbors(order: NodeOrder, entry: NodeOrder[number], isPast = false) {
   const { rank } = entry.standing;
   if (rank === undefined) return [];
-  const evictable = order.filter(({ standing }) => standing.rank !== undefined);
   return [
-    { other: 'before' as const, found: evictable.findLast((one) => (one.standing.rank ?? 0) < rank) },
-    { other: 'after' as const, found: evictable.find((one) => (one.standing.rank ?? 0) > rank) },
+    { other: 'before' as const, found: order.findLast((one) => isBefore(one.standing.rank, rank)) },
+    { other: 'after' as const, found: order.find((one) => isBefore(rank, one.standing.rank)) },
   ].flatMap(({ other, found }) => {
     if (found === undefined) return [];
     const { candidate, standing } = found;
@@ -91,7 +91,7 @@ export function findNeighbors(order: NodeOrder, entry: NodeOrder[number], isPast
         other,
         namespace: candidate.namespace,
         pod: candidate.name,
-        rank: standing.rank,
+        ...rankFields(standing.rank),
         ...explainOrder(first, second, isPast),
         own: comparedValues(entry.candidate),
         others: comparedValues(candidate),

@@ -1,6 +1,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { nearestThreshold } from '../../../base/kubelet/headroom.ts';
+import { leadsOrder } from '../../../base/kubelet/place.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { NodeState } from '../../../rank/ranking/signal-row.ts';
@@ -88,7 +89,7 @@ export function softText({ headroomBytes, gracePeriod }: NonNullable<RankedNode[
 }
 
 function describeNext({ pods }: RankedNode): string {
-  const next = pods.find(({ now }) => now.rank === 1);
+  const next = pods.find(({ now }) => leadsOrder(now));
   if (next === undefined) {
     const isKnown = pods.every(({ now }) => now.group === 'protected');
     return isKnown ? 'No pod can be evicted.' : 'The next pod is unknown.';

@@ -1,8 +1,8 @@
 /** Sentences about a node's disk and process IDs, and about the node as a whole. */
 
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
+import { isRankOpen, leadsOrder } from '../../../base/kubelet/place.ts';
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { mountOf } from '../../../rank/cluster/pods/disk-and-pids.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import {
@@ -116,7 +116,7 @@ function describeNext(ranked: RankedNode, { signal, order }: SignalRow, { omitsC
       ? `The next pod is unknown: this source has no usage by pod. On the running cluster, use kubectl evictrank node --signal ${signal}.`
       : 'The next pod is unknown.';
   }
-  const next = order.find(({ now }) => now.rank === 1);
+  const next = order.find(({ now }) => leadsOrder(now));
   const culprit = !omitsCulprit && describeDiskCulprit(ranked, signal);
   if (next === undefined) {
     const isOpen = order.some(({ now }) => isRankOpen(now));
@@ -137,7 +137,7 @@ function describeNext(ranked: RankedNode, { signal, order }: SignalRow, { omitsC
 export function describeDiskCulprit(ranked: RankedNode, signal: RowSignal): string | undefined {
   if (signal === 'memory.available') return undefined;
   const row = rowOf(ranked, signal);
-  const next = row.order?.find(({ now }) => now.rank === 1);
+  const next = row.order?.find(({ now }) => leadsOrder(now));
   const culprit = row.isOff ? undefined : diskCulpritOf(ranked, row);
   if (culprit === undefined) return undefined;
   const { place, hourlyBytes } = culprit;

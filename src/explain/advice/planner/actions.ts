@@ -1,7 +1,7 @@
 /** What to do about a node or a pod in danger: commands to copy, each tried in the simulator first. */
 
-import { ordinal } from '../../../base/foundation/words.ts';
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
+import { rankInWords } from '../../../base/kubelet/place.ts';
 import { type NamespaceBounds, noBounds } from '../../../rank/cluster/pods/namespace-bounds.ts';
 import { hasInputDoubt } from '../../../rank/cluster/problems/order-doubts.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
@@ -181,7 +181,8 @@ function effectOf({ place, evictedInstead }: HelpfulRequest, { now }: RankedPod)
   if (place === undefined) return 'covers its usage, so that the scheduler reserves that memory';
   const instead =
     evictedInstead.length === 0 ? '' : `; the kubelet evicts ${podNames(evictedInstead)} in its place`;
-  return `covers its usage: ${placeText(place)} to be evicted instead of ${ordinal(now.rank ?? 0)}${instead}`;
+  const before = now.rank === undefined ? '' : ` instead of ${rankInWords(now.rank)}`;
+  return `covers its usage: ${placeText(place)} to be evicted${before}${instead}`;
 }
 
 /** Why no higher request is offered for a pod that exceeds its request. */

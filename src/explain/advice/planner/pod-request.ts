@@ -6,7 +6,7 @@
  * one. Otherwise it raises the containers and sidecars that exceed their requests, up to their limits.
  */
 
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { hasMoved, isRankOpen } from '../../../base/kubelet/place.ts';
 import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
 import type { FoundPod, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -78,7 +78,7 @@ export function planRequest(
     return { requestBytes, place: undefined, evictedInstead: [] };
   const shortage = shortageThatEvicts(found);
   const trial = shortage && tryChanges(node, [shortage], new Map([[ranked, { requestBytes }]]));
-  if (place.rank !== ranked.now.rank && (trial?.saved.includes(ranked) ?? true)) {
+  if (hasMoved(place, ranked.now) && (trial?.saved.includes(ranked) ?? true)) {
     return { requestBytes, place, evictedInstead: trial?.evictedInstead ?? [] };
   }
   // For a pod that is within its request now, a higher request may still help at the peak.

@@ -1,5 +1,5 @@
 /** Which pod to delete from a node that runs short of any signal. */
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { isRankOpen, rankKey } from '../../../base/kubelet/place.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { PodInOrder, SignalRow } from '../../../rank/ranking/signal-row.ts';
 import { tightAmount } from '../../../rank/ranking/signal-state.ts';
@@ -51,7 +51,7 @@ export function planRemoval(row: SignalRow): Removal | undefined {
       (a, b) =>
         a.evicted.length - b.evicted.length ||
         // Prefer the pod that is earlier in the order, because the kubelet would evict it anyway.
-        (a.place.now.rank ?? 0) - (b.place.now.rank ?? 0) ||
+        (rankKey(a.place.now) ?? 0) - (rankKey(b.place.now) ?? 0) ||
         b.place.freed - a.place.freed,
     );
   if (best === undefined) return undefined;

@@ -1,9 +1,8 @@
 /** What would change a pod's rank. Each change is tried by ranking its node again. */
 
 import { ordinal, requestText, size } from '../../../base/foundation/words.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { hasMoved, isRankOpen, rankFields, rankInWords, rankOf } from '../../../base/kubelet/place.ts';
 import type { PodFigures } from '../../../rank/cluster/pods/memory-candidates.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { evictableOf, findPod, isRanked, type RankOnNode, rankNodeAgain } from '../nodes/node-order.ts';
@@ -34,8 +33,8 @@ function coverUsage(ranked: RankedPod, node: RankedNode, snapshot: Snapshot) {
     ...placesAfter(ranked, node, change),
     priorityClass,
   }));
-  const places = changes.find((one) => one[basis]?.rank !== ranked[basis].rank);
-  if (places === undefined || isRankOpen(places.now) || isRankOpen(places.peak ?? {})) return [];
+  const places = changes.find((one) => hasMoved(one[basis] ?? one.now, ranked[basis]));
+  if (places === undefined || isRankOpen(places.now) || isRankOpen(places.peak ?? places.now)) return [];
   const { priorityClass } = places;
   const then = priorityClass === undefined ? ': it' : `. With priority class ${priorityClass} as well, it`;
   const fitsOnNode = fits(ranked, node, requestBytes);
@@ -76,7 +75,7 @@ function withPriority(ranked: RankedPod, node: RankedNode, { priority, priorityC
     ...places,
     /** Undefined if pods have that priority without a class. */
     priorityClass,
-    sentence: `With ${named} it would ${places.now.rank === undefined ? 'never be evicted' : `be ${placeText(places.now)}`}.`,
+    sentence: `With ${named} it would ${places.now.rank === null ? 'never be evicted' : `be ${placeText(places.now)}`}.`,
   };
 }
 
@@ -86,7 +85,7 @@ export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigu
     const standing = findPod(order, ranked)?.standing;
     if (standing === undefined) throw new RangeError('a ranked pod lost its rank');
     const { group, rank, tied } = standing;
-    return { group, rank, ...boundOf(standing), tied, rankedPods: evictableOf(order).length };
+    return { group, ...rankFields(rank), tied, rankedPods: evictableOf(order).length };
   };
   return {
     change,
@@ -101,9 +100,9 @@ export function placesAfter(ranked: RankedPod, node: RankedNode, change: PodFigu
 /** `5th of 23`, `never evicted`, `unknown`. */
 export function placeText(place: RankOnNode | undefined): string {
   if (place === undefined || isRankOpen(place)) return 'unknown';
-  const { rank, rankedPods, tied, rankIsLowerBound } = place;
+  const rank = rankOf(place);
   if (rank === undefined) return 'never evicted';
-  return `${ordinal(rank)} of ${rankedPods}${rankIsLowerBound ? ' at the earliest' : ''}${tied ? ' (shared)' : ''}`;
+  return `${rankInWords(rank, (position) => `${ordinal(position)} of ${place.rankedPods}`)}${place.tied ? ' (shared)' : ''}`;
 }
 
 /** Whether the node has room for that request; undefined = unknown. */

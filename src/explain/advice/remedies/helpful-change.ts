@@ -1,14 +1,13 @@
-type Ranks<Place> = Readonly<Record<'now' | 'peak', Place>>;
+import { isBefore, type Place, rankOf } from '../../../base/kubelet/place.ts';
 
-interface Ranked {
-  /** A pod without a rank is never evicted, or its rank is unknown. */
-  readonly rank?: number | null | undefined;
-}
+type OnBothBases<T> = Readonly<Record<'now' | 'peak', T>>;
 
 /** Whether a change lets a pod be evicted later, with current usage or with every pod at its peak. */
-export function isHelpful(after: Ranks<Ranked | null | undefined>, before: Ranks<Ranked>): boolean {
+export function isHelpful(after: OnBothBases<Place | null | undefined>, before: OnBothBases<Place>): boolean {
   return (['now', 'peak'] as const).some((basis) => {
-    const [place, rank] = [after[basis], before[basis].rank];
-    return place && rank ? (place.rank ?? Number.POSITIVE_INFINITY) > rank : false;
+    const [place, rank] = [after[basis], rankOf(before[basis])];
+    if (!place || !rank) return false;
+    // A pod without a rank is never evicted, or its rank is unknown.
+    return !place.rank || isBefore(rank, rankOf(place));
   });
 }

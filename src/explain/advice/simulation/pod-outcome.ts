@@ -1,7 +1,15 @@
 /** What happens to a pod that a scenario changes, compared with the same shortage without that change. */
+
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import {
+  exactRank,
+  hasMoved,
+  isRankOpen,
+  type Rank,
+  rankInWords,
+  rankOf,
+} from '../../../base/kubelet/place.ts';
 import { type PodName, podNameText } from './kernel-outcome.ts';
 import type { Simulation } from './simulate.ts';
 
@@ -37,13 +45,22 @@ function fateOf(isPod: (one: PodName) => boolean, outcome: Outcome): keyof typeo
   return isOpen && evictions.length > 0 ? 'maybeEvicted' : 'stays';
 }
 
+/** Without a hard threshold, the kernel's order counts. */
+function rankIn(
+  { evictions, survivors, thresholdBytes }: Outcome,
+  isPod: (one: PodName) => boolean,
+): Rank | undefined {
+  const kernelRank = survivors.find(isPod)?.kernelRank;
+  if (thresholdBytes === 0) return kernelRank ? exactRank(kernelRank) : undefined;
+  const pod = [...evictions, ...survivors].find(isPod);
+  return pod && rankOf(pod);
+}
+
 export function describePodOutcome(changed: PodName, outcome: Outcome, unchanged: Outcome): string {
   const isPod = ({ namespace, pod }: PodName): boolean =>
     pod === changed.pod && namespace === changed.namespace;
   const [fate, otherFate] = [fateOf(isPod, outcome), fateOf(isPod, unchanged)];
-  const rankIn = ({ evictions, survivors, thresholdBytes }: Outcome): number | null | undefined =>
-    thresholdBytes === 0 ? survivors.find(isPod)?.kernelRank : [...evictions, ...survivors].find(isPod)?.rank;
-  const [rank, otherRank] = [rankIn(outcome), rankIn(unchanged)];
+  const [rank, otherRank] = [rankIn(outcome, isPod), rankIn(unchanged, isPod)];
   const { group, usageBytes, requestBytes } = outcome.evictions.find(isPod) ?? {};
   const request = requestBytes ? `only ${readableBytes(requestBytes)}` : 'nothing';
   const why =
@@ -51,6 +68,9 @@ export function describePodOutcome(changed: PodName, outcome: Outcome, unchanged
   return sentences(
     `${podNameText(changed)} ${fates[fate][0]}${fate === otherFate ? ' with or without the change' : ''}${why}.`,
     fate !== otherFate && `Without the change, it ${fates[otherFate][1]}.`,
-    rank && otherRank && rank !== otherRank ? `It moves from number ${otherRank} in line to ${rank}.` : false,
+    rank &&
+      otherRank &&
+      hasMoved({ rank }, { rank: otherRank }) &&
+      `It moves from ${rankInWords(otherRank, (position) => `number ${position} in line`)} to ${rankInWords(rank, String)}.`,
   ).join(' ');
 }

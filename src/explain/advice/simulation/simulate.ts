@@ -12,14 +12,11 @@ import {
   subtract,
 } from '../../../base/kubelet/headroom.ts';
 import { rulesOfKubelet } from '../../../base/kubelet/kubelet-version.ts';
-import {
-  type ComparatorGroup,
-  type DecidedBy,
-  memoryPolicy,
-  type RankedCandidate,
-} from '../../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
+import { isRankOpen, type RankFields, rankFields } from '../../../base/kubelet/place.ts';
+import { type DecidedBy, memoryPolicy, type RankedCandidate } from '../../../base/kubelet/rank.ts';
 import { readMinimumReclaim, readThreshold, type ThresholdValue } from '../../../base/kubelet/threshold.ts';
-import { isRankOpen, mayOvertake, rankPods } from '../../../base/kubelet/unknown-priority.ts';
+import { mayOvertake, rankPods } from '../../../base/kubelet/unknown-priority.ts';
 import type { Platform } from '../../../rank/cluster/nodes/platform.ts';
 import {
   memoryCandidates,
@@ -27,7 +24,6 @@ import {
   type RankablePod,
 } from '../../../rank/cluster/pods/memory-candidates.ts';
 import { exceptionReasons } from '../../../rank/ranking/memory-eviction.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { nameOf } from '../nodes/node-order.ts';
 import { softText } from '../nodes/node-state.ts';
@@ -224,21 +220,19 @@ function softNotes({ node, softThreshold: soft }: SimulatedNode, endBytes: numbe
 }
 
 /** A pod in the result of a simulation. It has no group if its rank is unknown. */
-interface SimulatedPod {
+interface SimulatedPod extends RankFields {
   readonly namespace: string;
   readonly pod: string;
   readonly group: ComparatorGroup | null;
   readonly decidedBy: DecidedBy | null;
-  readonly rank: number | null;
-  readonly rankIsLowerBound?: true;
   readonly usageBytes: number | null;
   readonly requestBytes: number | null;
 }
 
 function simulatedPod({ candidate, standing }: RankedCandidate<PodCandidate>): SimulatedPod {
-  const { group, decidedBy = null, rank = null } = standing;
+  const { group, decidedBy = null, rank } = standing;
   const { namespace, name: pod, usage: usageBytes = null, request: requestBytes } = candidate;
-  return { namespace, pod, group, decidedBy, rank, ...boundOf(standing), usageBytes, requestBytes };
+  return { namespace, pod, group, decidedBy, ...rankFields(rank), usageBytes, requestBytes };
 }
 
 function unplacedPod({ namespace, name: pod, usageBytes }: RankablePod): SimulatedPod {
@@ -247,7 +241,7 @@ function unplacedPod({ namespace, name: pod, usageBytes }: RankablePod): Simulat
     pod,
     group: null,
     decidedBy: null,
-    rank: null,
+    ...rankFields(undefined),
     usageBytes: usageBytes ?? null,
     requestBytes: null,
   };

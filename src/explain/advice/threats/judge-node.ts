@@ -1,7 +1,7 @@
 /** Judges a node: which of its signals are in danger, when they would end a pod, and which pod that would be. */
 
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { isRankOpen } from '../../../base/kubelet/place.ts';
 import { firstKilled } from '../../../rank/ranking/kernel-order.ts';
 import { isNearEviction, isRunningOut, trendOf } from '../../../rank/ranking/near-eviction.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';

@@ -1,10 +1,10 @@
 /** Judges the pods of a node: what can end each, and when. */
 
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { leadsOrder } from '../../../base/kubelet/place.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { kernelOrder } from '../../../rank/ranking/kernel-order.ts';
 import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { rowOf } from '../../../rank/ranking/signal-row.ts';
 import { rivalsOf } from '../../../rank/ranking/uncertain-order.ts';
@@ -94,7 +94,7 @@ function threatsOf(found: FoundPod, ofSignals: readonly SignalJudge[]): PodThrea
   return [...[...limits, ...(signal ? [signal] : [])].sort(nearestFirst), ...others];
 }
 
-type Standing = Pick<PodThreat, 'rank' | 'rankIsLowerBound' | 'tied' | 'distance'>;
+type Standing = Pick<PodThreat, 'rank' | 'tied' | 'distance'>;
 
 const unranked: Standing = { rank: undefined, tied: false, distance: undefined };
 
@@ -105,18 +105,18 @@ function signalJudge(node: RankedNode, threat: NodeThreat): SignalJudge {
   const isMemory = cause === 'memory.available';
   const places = new Map(isMemory ? [] : row.order?.map((place) => [place.pod, place]));
   const order = row.isOff ? [] : (row.order ?? []);
-  const next = order.filter(({ now, distance }, i) => i === 0 || now.rank === 1 || distance === 0);
+  const next = order.filter(({ now, distance }, i) => i === 0 || leadsOrder(now) || distance === 0);
   const mayBeNext = new Set(next.flatMap((place) => rivalsOf(order, place).map(({ pod }) => pod)));
   function standingOf(ranked: RankedPod): Standing {
     const place = isMemory ? { now: ranked.now, distance: ranked.distanceBytes } : places.get(ranked.pod);
     if (place === undefined || row.isOff) return unranked;
-    return { rank: place.now.rank, ...boundOf(place.now), tied: place.now.tied, distance: place.distance };
+    return { rank: place.now.rank, tied: place.now.tied, distance: place.distance };
   }
   return (ranked) => {
     const isHit = hit.includes(ranked.pod);
     if (isCriticalPod(ranked.pod) && !isHit) return undefined;
     const standing = standingOf(ranked);
-    const isNext = isHit || mayBeNext.has(ranked.pod) || standing.rank === 1 || standing.distance === 0;
+    const isNext = isHit || mayBeNext.has(ranked.pod) || leadsOrder(standing) || standing.distance === 0;
     const time = isNext || when === 'steady' ? { when, secondsLeft } : ({ when: 'any_time' } as const);
     return { cause, state, ...time, left, leftRatio, ofNode: threat, ...standing };
   };

@@ -4,6 +4,7 @@ import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { ordinal, sentences } from '../../../base/foundation/words.ts';
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { rankInWords } from '../../../base/kubelet/place.ts';
 import { isDiskOrPidSignal, SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import { type PodInOrder, type RowSignal, rowOf } from '../../../rank/ranking/signal-row.ts';
@@ -70,8 +71,9 @@ function nodeWarnings({ ranked, node }: FoundPod, verbs: Verbs): readonly Pressu
       return [{ cause: signal, sentence: `${head} The pod's rank for that is unknown.` }];
     const { distance } = place;
     const when = distance ? `, after at least another ${amountText(distance, signal)}` : '';
-    const earliest = place.now.rankIsLowerBound ? ' at the earliest' : '';
-    const sentence = `${head} For that, the pod ${is} ${ordinal(place.now.rank)}${place.now.tied ? ' (tied)' : ''} to be evicted${earliest}${when}.`;
+    const inLine = (position: number): string =>
+      `${ordinal(position)}${place.now.tied ? ' (tied)' : ''} to be evicted`;
+    const sentence = `${head} For that, the pod ${is} ${rankInWords(place.now.rank, inLine)}${when}.`;
     const due = distance === 0 && `The threshold ${is} met.`;
     const culprit = diskCulpritOf(node, row);
     const blame =

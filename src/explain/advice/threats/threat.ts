@@ -4,6 +4,7 @@
  */
 
 import { compareValues } from '../../../base/foundation/sort.ts';
+import { earliest, leadsOrder, type Rank } from '../../../base/kubelet/place.ts';
 import { DISK_AND_PID_SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { NodeState, RowSignal } from '../../../rank/ranking/signal-row.ts';
@@ -63,8 +64,7 @@ export interface PodThreat extends Threat {
   /** The node's threat that this one comes from; undefined for a limit of the pod itself. */
   readonly ofNode: NodeThreat | undefined;
   /** The pod's rank in the eviction order of the signal. Undefined if it is unknown, and for a limit. */
-  readonly rank: number | undefined;
-  readonly rankIsLowerBound?: true;
+  readonly rank: Rank | undefined;
   readonly tied: boolean;
   /** How much more can be used, at least, in the unit of the cause; 0 = it can happen now. */
   readonly distance: number | undefined;
@@ -81,7 +81,7 @@ export function nearestFirst(a: PodThreat, b: PodThreat): number {
   return (
     compareTimes(a, b) ||
     comparableDistance(a) - comparableDistance(b) ||
-    (a.rank ?? 0) - (b.rank ?? 0) ||
+    (earliest(a.rank) ?? 0) - (earliest(b.rank) ?? 0) ||
     compareValues(a.leftRatio, b.leftRatio, false)
   );
 }
@@ -97,5 +97,5 @@ export function comparableDistance({
   distance,
 }: Pick<PodThreat, 'cause' | 'state' | 'rank' | 'distance'>): number {
   if (distance === 0 || (distance !== undefined && unitOfCause(cause) === 'bytes')) return distance;
-  return rank === 1 && isDanger(state) ? 0 : farAway;
+  return leadsOrder({ rank }) && isDanger(state) ? 0 : farAway;
 }

@@ -2,7 +2,8 @@
 
 import { count } from '../../../base/foundation/words.ts';
 import type { MemorySignal } from '../../../base/kubelet/headroom.ts';
-import type { ComparatorGroup, DecidedBy } from '../../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
+import type { DecidedBy } from '../../../base/kubelet/rank.ts';
 import type { ThresholdSource } from '../../../rank/ranking/node-thresholds.ts';
 
 export function timesText(times: number): string {

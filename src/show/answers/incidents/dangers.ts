@@ -1,5 +1,7 @@
 /** The list of dangers, as the API and `-o json` serve it. */
+
 import { z } from 'zod';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import { signalUnits, unitOf } from '../../../explain/advice/words/signal-wording.ts';
 import {
   causeTypes,
@@ -13,7 +15,15 @@ import { countEnds, lastEndMs } from '../../../explain/dangers/end-dangers.ts';
 import { findDangers, maxDetailedDangers, unknownNodes } from '../../../explain/dangers/list.ts';
 import { stepFor } from '../../../explain/dangers/steps.ts';
 import { hitText, subjectName, whenText } from '../../../explain/dangers/wording.ts';
-import { answerSchemas, cluster, clusterField, time, type Unwritten, workload } from '../schema.ts';
+import {
+  answerSchemas,
+  cluster,
+  clusterField,
+  rankShape,
+  time,
+  type Unwritten,
+  workload,
+} from '../schema.ts';
 import { actions } from '../signals/memory-order.ts';
 
 const podName = z.object({ namespace: z.string(), pod: z.string() });
@@ -44,7 +54,7 @@ const dangerRow = z
       name: z.string().describe('A few words without amounts.'),
       amount: z.number().nullable().describe('What it uses.'),
       pod: podName.nullable().describe('The pod that contributes most.'),
-      rank: z.number().nullable().describe('If one pod is the cause: its rank for this danger.'),
+      ...rankShape('If one pod is the cause: its rank for this danger.'),
       sentence: z.string(),
     }),
     hit: z.array(podName).describe(`The first ${maxPods} pods to end; after the fact, the last ones.`),
@@ -109,7 +119,7 @@ function factsOf(danger: Danger, snapshot: WatchedSnapshot): Unwritten<Omit<Dang
     unit: place !== undefined && 'signal' in place ? unitOf(place.signal) : 'bytes',
     left,
     leftRatio,
-    cause: { ...cause, amount: cause.amount, rank: cause.rank, pod: cause.pod && nameOf(cause.pod) },
+    cause: { ...cause, amount: cause.amount, ...rankFields(cause.rank), pod: cause.pod && nameOf(cause.pod) },
     hit: danger.hit.slice(0, maxPods).map(nameOf),
     hitText: hitText(danger),
     ends: countEnds(danger.ends),

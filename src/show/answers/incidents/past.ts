@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { parseDurationMs } from '../../../base/foundation/time.ts';
 import { evictionEvidences } from '../../../base/kubelet/eviction-evidence.ts';
+import { type Rank, type RankFields, rankFields } from '../../../base/kubelet/place.ts';
 import { DISK_AND_PID_SIGNALS } from '../../../base/kubelet/threshold.ts';
 import type { EvictionHistory } from '../../../explain/incidents/evictions.ts';
 import { areEvictionsCollected } from '../../../explain/incidents/evictions.ts';
@@ -11,7 +12,6 @@ import type { PastShortage } from '../../../explain/incidents/past-shortage.ts';
 import type { ScrapedEviction } from '../../../explain/incidents/pod-end.ts';
 import { podOrWorkloadMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import { uncheckedTexts } from '../../../rank/inputs/facts/rows.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { PodInOrder } from '../../../rank/ranking/signal-row.ts';
 import {
@@ -21,7 +21,7 @@ import {
   cluster,
   clusterField,
   group,
-  rankIsLowerBound,
+  rankShape,
   sentences,
   time,
   type Unwritten,
@@ -179,8 +179,7 @@ const pastShortage = z.object({
   order: z
     .array(
       z.object({
-        rank: z.int().nullable(),
-        rankIsLowerBound,
+        ...rankShape(),
         namespace: z.string(),
         pod: z.string(),
         group: group.nullable(),
@@ -195,10 +194,7 @@ const pastShortage = z.object({
 export const pastEviction = z
   .object({
     ...evictionFields,
-    rank: z
-      .int()
-      .nullable()
-      .describe('Rank among the remaining pods just before the eviction; 1 is evicted first.'),
+    ...rankShape('Rank among the remaining pods just before the eviction; 1 is evicted first.'),
     why: z.string().nullable().describe('Why the pod had this rank.'),
     repeats: z
       .string()
@@ -230,7 +226,10 @@ export const pastEviction = z
 export type PastEviction = z.infer<typeof pastEviction>;
 
 interface EvictionWithReasons
-  extends Unwritten<Omit<PastEviction, keyof EvictionRow | 'order' | 'pressure' | 'lastReading'>> {
+  extends Unwritten<
+    Omit<PastEviction, keyof EvictionRow | keyof RankFields | 'order' | 'pressure' | 'lastReading'>
+  > {
+  readonly rank: Rank | undefined;
   readonly pressure: PastShortage | undefined;
   readonly eviction: ScrapedEviction;
   /** The node as it was when the pod was last seen running. */
@@ -244,8 +243,7 @@ function placeOf({
   request,
 }: PodInOrder): Unwritten<z.infer<typeof pastShortage>['order'][number]> {
   return {
-    rank: now.rank,
-    ...boundOf(now),
+    ...rankFields(now.rank),
     group: now.group,
     namespace: pod.namespace,
     pod: pod.name,
@@ -256,9 +254,10 @@ function placeOf({
 }
 
 export function pastEvictionOf(explained: EvictionWithReasons): Unwritten<PastEviction> {
-  const { eviction, node, pressure, ...rest } = explained;
+  const { eviction, node, pressure, rank, ...rest } = explained;
   return {
     ...evictionRow(eviction),
+    ...rankFields(rank),
     ...rest,
     pressure: pressure && { ...pressure, order: pressure.order.map(placeOf) },
     lastReading: nodeSignalOf(node, pressure?.signal ?? 'memory.available'),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { finishAtOnce, type Steps } from '../../../base/foundation/steps.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { isBound, isRankOpen } from '../../../base/kubelet/place.ts';
 import {
   describeSystemUse,
   findSystemUse,
@@ -199,7 +199,7 @@ function mayGoFirst(ranked: RankedNode): Pick<NodeRow, 'mayGoFirst'> {
   const [first] = ranked.pods;
   if (first === undefined || isEvictionOff(ranked)) return {};
   const { pod, now } = first;
-  return now.rankIsLowerBound || isRankOpen(now)
+  return isBound(now.rank) || isRankOpen(now)
     ? { mayGoFirst: { namespace: pod.namespace, pod: pod.name } }
     : {};
 }

@@ -1,11 +1,11 @@
-import type { ShownPlace } from '../../../rank/ranking/rank-text.ts';
+import type { Place } from '../../../base/kubelet/place.ts';
 import type { PodHistory } from './pod-history.ts';
 
 /** A pod's place if every pod of its node is at its peak. */
-export function peakPlaceOf(row: Partial<PodHistory>): ShownPlace {
+export function peakPlaceOf(row: Partial<PodHistory>): Place {
   return {
     group: row.peakGroup,
-    rank: row.peakRank,
+    rank: row.peakRank ?? null,
     tied: row.peakTied,
     rankIsLowerBound: row.peakRankIsLowerBound,
   };

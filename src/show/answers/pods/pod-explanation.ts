@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { oomKilledReason } from '../../../base/kubelet/ending-cause.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { isRankOpen } from '../../../base/kubelet/place.ts';
 import { type ExplanationExtras, explainPod } from '../../../explain/advice/explain/pod-explanation.ts';
 import { limitActions } from '../../../explain/advice/planner/limit-actions.ts';
 import { nearestLimitDanger } from '../../../explain/advice/threats/near-limit.ts';
@@ -21,7 +21,7 @@ import {
   decidedBy,
   group,
   qosClass,
-  rankIsLowerBound,
+  rankShape,
   sentences,
   type Unwritten,
   workload,
@@ -47,7 +47,7 @@ const neighbors = z.array(
     other: z.enum(['before', 'after']),
     namespace: z.string(),
     pod: z.string(),
-    rank: z.int().nullable(),
+    ...rankShape(),
     decidedBy: decidedBy.exclude(['tie']),
     own: comparedValues,
     others: comparedValues,
@@ -59,8 +59,7 @@ const basisExplanation = z
   .object({
     basis,
     group: group.nullable(),
-    rank: z.int().nullable(),
-    rankIsLowerBound,
+    ...rankShape(),
     rankedPods: z.int().nullable(),
     usageBytes: bytesOrNull,
     values: comparedValues.nullable(),
@@ -70,7 +69,7 @@ const basisExplanation = z
   .register(answerSchemas, { id: 'BasisExplanation' });
 
 const place = z
-  .object({ group, rank: z.int().nullable(), rankIsLowerBound, tied: z.boolean(), rankedPods: z.int() })
+  .object({ group, ...rankShape(), tied: z.boolean(), rankedPods: z.int() })
   .register(answerSchemas, { id: 'Place' });
 
 const counterfactual = z

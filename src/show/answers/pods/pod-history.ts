@@ -1,10 +1,13 @@
 import { z } from 'zod';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { shortHistoryHours, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isClearlyHigher, type WorkloadPeak } from '../../../rank/ranking/workload-standings.ts';
-import { bytesOrNull, group, rankIsLowerBound, type Unwritten } from '../schema.ts';
+import { bytesOrNull, group, rankShape, type Unwritten } from '../schema.ts';
+
+const atPeak = rankShape('Rank if every pod of the node is at its peak.');
 
 export const podHistory = z.object({
   peakBytes: bytesOrNull.describe('Highest working set in the window. Null until the history is read.'),
@@ -13,8 +16,8 @@ export const podHistory = z.object({
     .number()
     .nullable()
     .describe('Share of the hours with data in which the pod exceeded its request.'),
-  peakRank: z.int().nullable().describe('Rank if every pod of the node is at its peak.'),
-  peakRankIsLowerBound: rankIsLowerBound,
+  peakRank: atPeak.rank,
+  peakRankIsLowerBound: atPeak.rankIsLowerBound.optional(),
   peakTied: z.boolean(),
   peakGroup: group.nullable(),
 });
@@ -46,12 +49,13 @@ export function shortHistoryOf(
 }
 
 export function podHistoryOf({ peak, timeOverRequestRatio }: RankedPod): Unwritten<PodHistory> {
+  const { rank, rankIsLowerBound } = rankFields(peak.rank);
   return {
     peakBytes: peak.usageBytes,
     peakRequestRatio: peak.usageRequestRatio,
     timeOverRequestRatio,
-    peakRank: peak.rank,
-    ...(peak.rankIsLowerBound && { peakRankIsLowerBound: true }),
+    peakRank: rank,
+    ...(rankIsLowerBound && { peakRankIsLowerBound: true }),
     peakTied: peak.tied,
     peakGroup: peak.group,
   };

@@ -3,12 +3,12 @@ import { sortBy } from '../../../base/foundation/sort.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
 import { nearestThreshold } from '../../../base/kubelet/headroom.ts';
+import { rankKey } from '../../../base/kubelet/place.ts';
 import { urgencyLookup } from '../../../explain/advice/threats/judge-pod.ts';
 import { searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
 import { lacksThreshold, memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
-import { rankKey } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import {

@@ -1,12 +1,11 @@
 /** Disk and process IDs in detail: the order of pods, what fills the disk, and the limits of pods. */
 
 import { z } from 'zod';
+import { isRankOpen, rankFields } from '../../../base/kubelet/place.ts';
 import { STORAGE_LIMIT_KINDS } from '../../../base/kubelet/storage-limits.ts';
 import { DISK_AND_PID_SIGNALS, isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
 import { diskUseOf } from '../../../explain/advice/causes/disk-use.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { type PodInOrder, type RowSignal, rowOf, unknownPods } from '../../../rank/ranking/signal-row.ts';
 import { nearestSignal, worstSignal } from '../../../rank/ranking/worst-signal.ts';
@@ -16,7 +15,7 @@ import {
   bytesOrNull,
   clusterField,
   group,
-  rankIsLowerBound,
+  rankShape,
   type Unwritten,
   written,
 } from '../schema.ts';
@@ -40,8 +39,7 @@ export const storageLimit = z
 
 const signalPod = z
   .object({
-    rank: z.int().nullable(),
-    rankIsLowerBound,
+    ...rankShape(),
     namespace: z.string(),
     pod: z.string(),
     group,
@@ -98,8 +96,7 @@ export function diskAndPidFacts(ranked: RankedNode): Unwritten<DiskAndPidFacts> 
 function signalPodOf({ pod, now, usage, request = 0, distance }: PodInOrder): Unwritten<SignalPod> {
   const { namespace, name, priority } = pod;
   return {
-    rank: now.rank,
-    ...boundOf(now),
+    ...rankFields(now.rank),
     namespace,
     pod: name,
     group: now.group as SignalPod['group'],

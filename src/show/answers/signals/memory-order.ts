@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { compareText } from '../../../base/foundation/text.ts';
 import { nearestThreshold } from '../../../base/kubelet/headroom.ts';
+import { rankFields, rankKey } from '../../../base/kubelet/place.ts';
 import { pageCacheNote } from '../../../explain/advice/explain/distance.ts';
 import { describeKernelVictim } from '../../../explain/advice/nodes/kernel-victim.ts';
 import { signalActions } from '../../../explain/advice/planner/actions.ts';
@@ -11,7 +12,6 @@ import { orderWarning } from '../../../rank/cluster/problems/order-doubts.ts';
 import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
 import { memoryExceptionOf, memoryExceptions } from '../../../rank/ranking/memory-eviction.ts';
 import { thresholdSources } from '../../../rank/ranking/node-thresholds.ts';
-import { boundOf, rankKey } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { isHeadroomUpperBound } from '../../../rank/ranking/signal-state.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -26,19 +26,15 @@ import {
   kernelRank,
   memorySignal,
   qosClass,
-  rankIsLowerBound,
+  rankShape,
   type Unwritten,
   written,
 } from '../schema.ts';
 
 export const orderedPodFields = {
-  rank: z
-    .int()
-    .nullable()
-    .describe(
-      '1 is evicted first; null for pods that are never evicted, on nodes that are not ranked, and if it depends on the unknown priority of the pod.',
-    ),
-  rankIsLowerBound,
+  ...rankShape(
+    '1 is evicted first; null for pods that are never evicted, on nodes that are not ranked, and if it depends on the unknown priority of the pod.',
+  ),
   namespace: z.string(),
   pod: z.string(),
   group: group.nullable(),
@@ -69,8 +65,7 @@ export function orderedPodOf(ranked: RankedPod, basis: Basis): Unwritten<Ordered
   const { distanceBytes, distanceAtMostBytes } = basis === 'now' ? ranked : {};
   const { rank, group, decidedBy, tied, usageBytes, overRequestBytes } = ranked[basis];
   return {
-    rank,
-    ...boundOf(ranked[basis]),
+    ...rankFields(rank),
     namespace: pod.namespace,
     pod: pod.name,
     group,

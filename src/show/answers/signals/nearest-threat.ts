@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import { judgeNode } from '../../../explain/advice/threats/judge-node.ts';
 import { judgePod, judgePods } from '../../../explain/advice/threats/judge-pod.ts';
 import {
@@ -16,7 +17,6 @@ import {
 } from '../../../explain/advice/threats/threat.ts';
 import { signalUnits } from '../../../explain/advice/words/signal-wording.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import {
   type NodeState,
@@ -27,7 +27,7 @@ import {
 } from '../../../rank/ranking/signal-row.ts';
 import { certainlyFirst } from '../../../rank/ranking/uncertain-order.ts';
 import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
-import { answerSchemas, rankIsLowerBound, type Unwritten } from '../schema.ts';
+import { answerSchemas, rankShape, type Unwritten } from '../schema.ts';
 
 export const dangerCause = z
   .enum(threatCauses)
@@ -42,8 +42,7 @@ const commonFields = {
 const podDangerSchema = z
   .object({
     ...commonFields,
-    rank: z.int().nullable().describe('In the order of the signal; null for a limit.'),
-    rankIsLowerBound,
+    ...rankShape('In the order of the signal; null for a limit.'),
     tied: z.boolean(),
     distance: z.number().nullable().describe('How much more can be used, at least; 0 = it can happen now.'),
   })
@@ -68,7 +67,7 @@ export const nodeDangerField = z
   .describe('The worst signal if it is in danger, then the nearest limit of a pod, then memory.')
   .register(answerSchemas, { id: 'NodeDanger' });
 
-type PodDanger = Pick<PodThreat, 'cause' | 'state' | 'rank' | 'rankIsLowerBound' | 'tied' | 'distance'>;
+type PodDanger = Pick<PodThreat, 'cause' | 'state' | 'rank' | 'tied' | 'distance'>;
 
 export interface PodInDanger {
   readonly ranked: RankedPod;
@@ -100,7 +99,6 @@ export function podDanger(found: FoundPod): PodDanger | undefined {
     cause: 'memory.available',
     state,
     rank,
-    ...boundOf(ranked.now),
     tied,
     distance: ranked.distanceBytes,
   };
@@ -137,7 +135,7 @@ export function podDangerFacts(found: FoundPod): Unwritten<PodDangerFacts> | und
   const danger = podDanger(found);
   if (danger === undefined) return undefined;
   const { cause, state, rank, tied, distance } = danger;
-  return { cause, state, unit: unitOfCause(cause), rank, ...boundOf(danger), tied, distance };
+  return { cause, state, unit: unitOfCause(cause), ...rankFields(rank), tied, distance };
 }
 
 export function nodeDangerFacts(ranked: RankedNode): Unwritten<z.infer<typeof nodeDangerField>> {

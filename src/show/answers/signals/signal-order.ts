@@ -4,6 +4,7 @@ import { UsageError } from '../../../base/foundation/errors.ts';
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
 import type { FilesystemLayout } from '../../../base/kubelet/disk-usage.ts';
 import { subtract } from '../../../base/kubelet/headroom.ts';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import {
   type DiskOrPidSignal,
   isDiskOrPidSignal,
@@ -14,7 +15,6 @@ import { type DiskUse, diskUseOf } from '../../../explain/advice/causes/disk-use
 import { describePastSignal } from '../../../explain/advice/nodes/past-state.ts';
 import { describeSignal } from '../../../explain/advice/nodes/signal-sentences.ts';
 import { nodeActions, signalActions } from '../../../explain/advice/planner/actions.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { unranked } from '../../../rank/ranking/signal-order.ts';
 import { type PodInOrder, type RowSignal, rowOf } from '../../../rank/ranking/signal-row.ts';
@@ -151,8 +151,7 @@ function rankRowOf({ pod, now, usage, request, distance }: PodInOrder, signal: D
   const { resource } = SIGNALS[signal];
   const isBytes = resource === 'ephemeral-storage';
   return written<RankRow>({
-    rank: now.rank,
-    ...boundOf(now),
+    ...rankFields(now.rank),
     namespace: pod.namespace,
     pod: pod.name,
     group: now.group,

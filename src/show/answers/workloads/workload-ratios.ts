@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import type { Pod, WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import { countUnlisted, firstRows, inTableOrder } from '../../../rank/ranking/first-rows.ts';
 import { onlyKernelKills } from '../../../rank/ranking/memory-eviction.ts';
@@ -17,9 +18,11 @@ import {
   clusterField,
   group,
   qosClass,
-  rankIsLowerBound,
+  rankShape,
   type Unwritten,
 } from '../schema.ts';
+
+const { rank, rankIsLowerBound } = rankShape('The earliest of its pods.');
 
 /** What every list of workloads has. */
 export const standingRow = z.object({
@@ -31,7 +34,7 @@ export const standingRow = z.object({
     ),
   qosClass: qosClass.nullable(),
   group: group.nullable().describe('exceeds_request if any of its pods is over its request now.'),
-  rank: z.int().nullable().describe('The earliest of its pods.'),
+  rank,
 });
 
 /** What limits the meaning of a workload's rank. */
@@ -99,13 +102,14 @@ export function workloadRatiosOf(snapshot: Snapshot, query: RatioChoice): Unwrit
       ? { rows: highestRatioFirst(query.exclude ? evictable : chosen).slice(0, query.limit) }
       : overviewRows(chosen, snapshot, query.limit);
   const workloads = rows.map(
-    ({ workload: { cluster, namespace, kind, name }, pods, higherPod: _, ...figures }) => ({
+    ({ workload: { cluster, namespace, kind, name }, pods, higherPod: _, rank, ...figures }) => ({
       ...clusterField(cluster),
       namespace,
       workloadKind: kind,
       workload: name,
       replicas: pods.length,
       ...figures,
+      ...rankFields(rank),
       ...(isOnlyKilled(pods, snapshot) && { isEvictionOff: true as const }),
     }),
   );

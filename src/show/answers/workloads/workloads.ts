@@ -2,6 +2,7 @@ import { stringify } from 'csv-stringify/sync';
 import { z } from 'zod';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { spreadsheetText } from '../../../base/foundation/text.ts';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import { nearestName } from '../../../explain/advice/names/nearest-name.ts';
 import { workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
@@ -21,7 +22,6 @@ import { familyNameOf } from '../../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import { ownerKeyText, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { historyProgress, isHistoryKnown } from '../../../rank/ranking/window-coverage.ts';
@@ -261,8 +261,7 @@ function standingFields(
     ratio: ratio ?? undefined,
     qosClass: (standing ?? first?.pod)?.qosClass,
     group,
-    rank,
-    ...boundOf(standing ?? first?.now),
+    ...rankFields(rank),
     ...(isOnlyKilled(pods, snapshot) && { isEvictionOff: true }),
   };
 }
@@ -334,6 +333,7 @@ export function workloadFigures(
   | 'alertCondition'
   | keyof typeof planRow.shape
   | keyof typeof standingRow.shape
+  | keyof typeof rankCaveats.shape
 > {
   const { workload, hourly, abstention } = summary;
   const entry = snapshot.plan?.get(workloadKeyText(workload));

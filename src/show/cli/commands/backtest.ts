@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { formatDuration, formatMoment } from '../../../base/foundation/time.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
+import { rankText } from '../../../base/kubelet/place.ts';
 import { unattributedTitle } from '../../../explain/incidents/history-wording.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
@@ -95,7 +96,7 @@ const minutesText = (seconds: number): string => formatDuration(Math.round(secon
 
 const columns: readonly Column<BacktestRow>[] = [
   ...evictionColumns.slice(0, 3),
-  { title: 'RANK BEFORE', align: 'right', text: ({ rank }) => String(rank ?? '?') },
+  { title: 'RANK BEFORE', align: 'right', text: (row) => rankText(row) },
   {
     title: 'ALERT BEFORE',
     align: 'right',

@@ -3,10 +3,10 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
+import { rankKey } from '../../../base/kubelet/place.ts';
 import { judgePod, urgencyLookup } from '../../../explain/advice/threats/judge-pod.ts';
 import { comparableDistance } from '../../../explain/advice/threats/threat.ts';
 import { kernelRankLookup } from '../../../rank/ranking/kernel-order.ts';
-import { rankKey } from '../../../rank/ranking/rank-text.ts';
 import type { Basis, FoundPod, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { podOrders } from '../../answers/pods/pods.ts';
 import type { PlaceRow } from '../../answers/signals/disk-and-pids.ts';

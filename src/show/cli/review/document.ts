@@ -2,6 +2,7 @@
 
 import { compareText } from '../../../base/foundation/text.ts';
 import { formatDate } from '../../../base/foundation/time.ts';
+import { rankFields } from '../../../base/kubelet/place.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { measuredPeakBytes } from '../../../explain/sizing/hourly-peaks.ts';
 import { abstentions } from '../../../explain/sizing/recommendation.ts';
@@ -14,7 +15,7 @@ import { gainsOf } from '../../../plan/review/savings.ts';
 import { amountsOf, limitToRaiseOf } from '../../../plan/review/workload-amounts.ts';
 import type { LookBack } from '../../../rank/cluster/workloads/workload-figures.ts';
 import { factRows } from '../../../rank/inputs/facts/rows.ts';
-import { earliestPlace } from '../../../rank/ranking/workload-standings.ts';
+import { earliestRank } from '../../../rank/ranking/workload-standings.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { busierFields, busierRow, gainFields, gainRow, planFields } from '../../answers/workloads/plan.ts';
@@ -147,6 +148,7 @@ export function reviewCsv(
       'pool',
       ...Object.keys(busierRow.shape),
       ...Object.keys(gainRow.shape),
+      'rankIsLowerBound',
     ],
     workloads.map((one) => ({
       source,
@@ -159,7 +161,7 @@ export function reviewCsv(
         one.hourly && one.requestBytes
           ? Number(((measuredPeakBytes(one) ?? 0) / one.requestBytes).toFixed(3))
           : null,
-      rank: earliestPlace(one.pods).rank ?? null,
+      ...rankFields(earliestRank(one.pods)),
       team: teamOf?.(one.workload) ?? null,
       pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),
       ...busierFields(entryOf(one, review)),

@@ -1,4 +1,5 @@
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
+import { rankText } from '../../../base/kubelet/place.ts';
 import type { HostOutcome, PodSummary } from '../../../plan/placement/host-outcome.ts';
 import type { NodeLoss } from '../../../plan/placement/node-loss.ts';
 import type { Obstacle } from '../../../plan/placement/place-pods.ts';
@@ -15,7 +16,7 @@ const namesOf = (pods: readonly PodSummary[], max?: number): string =>
 export const hostColumns: readonly Column<HostOutcome>[] = [
   { title: 'NODE', isName: true, text: ({ node }) => node },
   { title: 'NEW PODS', align: 'right', text: ({ arrived }) => String(arrived) },
-  { title: 'FIRST RANK', dropOrder: 1, align: 'right', text: ({ rank }) => String(rank ?? '-') },
+  { title: 'FIRST RANK', dropOrder: 1, align: 'right', text: (host) => (host.rank ? rankText(host) : '-') },
   { title: 'HEADROOM', align: 'right', text: ({ headroomBytes }) => mebibytes(headroomBytes) },
   {
     title: 'EVICTED (PRIORITY)',

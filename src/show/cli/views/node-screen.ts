@@ -2,7 +2,7 @@
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { isRankOpen } from '../../../base/kubelet/place.ts';
 import { outsideBytes } from '../../../explain/advice/causes/system-use.ts';
 import { daysText } from '../../../explain/advice/nodes/node-outlook.ts';
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';

@@ -1,6 +1,6 @@
 import { formatBounds, readableBytes } from '../../../base/foundation/byte-text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
-import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../../base/kubelet/threshold.ts';
 import { softText } from '../../../explain/advice/nodes/node-state.ts';
 import { describePastConditions } from '../../../explain/advice/nodes/past-state.ts';

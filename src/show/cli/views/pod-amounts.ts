@@ -3,7 +3,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { isRankOpen, rankInWords } from '../../../base/kubelet/place.ts';
 import { highestUsage } from '../../../explain/advice/remedies/covering-request.ts';
 import { failedRunsText } from '../../../explain/advice/words/kill-wording.ts';
 import { hoursText, requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
@@ -82,7 +82,7 @@ function classText({ found: { ranked } }: PodFacts): string {
   return sentences(
     ranked.pod.qosClass ?? 'Unknown',
     group && `group "${groupNames[group]}"`,
-    rank !== undefined && `rank ${rank} for memory${ranked.now.rankIsLowerBound ? ' at the earliest' : ''}`,
+    rank !== undefined && rankInWords(rank, (position) => `rank ${position} for memory`),
     isRankOpen(ranked.now) && 'rank unknown',
   ).join(', ');
 }

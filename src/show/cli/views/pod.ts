@@ -83,19 +83,13 @@ export function detailBlocks(facts: PodFacts, layout: Layout): readonly Block[] 
 type Section = readonly [title: string, lines: readonly string[]];
 
 function standing(
-  { group, rank, rankIsLowerBound, rankedPods, usageBytes, values, tiedWith }: BasisExplanation,
+  { group, rankedPods, usageBytes, values, tiedWith, ...rest }: BasisExplanation,
   { uses }: Verbs,
 ): string {
   const usage =
     usageBytes === undefined ? 'its usage is not known' : `it ${uses} ${readableBytes(usageBytes)}`;
   if (group === undefined || rankedPods === undefined) return `not ranked, ${usage}.`;
-  const place = placeText({
-    group,
-    rank,
-    ...(rankIsLowerBound && { rankIsLowerBound }),
-    rankedPods,
-    tied: tiedWith.length > 0,
-  });
+  const place = placeText({ ...rest, group, rankedPods, tied: tiedWith.length > 0 });
   const details =
     values === undefined ? [] : [...aboveOrBelow(values.overRequestBytes), priorityText(values)];
   return `${place}; ${[usage, ...details].join(', ')}.`;

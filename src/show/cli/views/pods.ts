@@ -1,10 +1,10 @@
 import { formatBounds } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
+import { earliest, type Place, rankOf, rankText } from '../../../base/kubelet/place.ts';
 import { isLimit } from '../../../explain/advice/threats/threat.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
 import { podFilter } from '../../../rank/cluster/pods/pod.ts';
-import { rankText, type ShownPlace } from '../../../rank/ranking/rank-text.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { NodeRow } from '../../answers/nodes/nodes.ts';
 import { peakPlaceOf } from '../../answers/pods/peak-place.ts';
@@ -42,11 +42,11 @@ export function selectPods(pods: readonly PodRow[], { namespace, minPriority }: 
     distanceBytes ?? distanceAtMostBytes ?? Number.MAX_VALUE;
   return pods
     .filter(podFilter({ namespace, minPriority }))
-    .sort((a, b) => distanceOf(a) - distanceOf(b) || (a.rank ?? 0) - (b.rank ?? 0));
+    .sort((a, b) => distanceOf(a) - distanceOf(b) || (earliest(rankOf(a)) ?? 0) - (earliest(rankOf(b)) ?? 0));
 }
 
 /** The next column already says that a pod is never evicted. */
-export function rankCell(place: ShownPlace): string {
+export function rankCell(place: Place): string {
   return rankText(place, '-');
 }
 

@@ -3,7 +3,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { windowName } from '../../../base/foundation/words.ts';
-import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
 import { hoursText, type RatioFacts, requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';

@@ -1,4 +1,5 @@
 import { formatMebibytes, readableBytes } from '../../../base/foundation/byte-text.ts';
+import { seal } from '../../../base/foundation/sealed.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
 import {
   describeFirstKill,
@@ -62,7 +63,7 @@ export function simulateNodes(
       return run.evictions.map(({ candidate, headroomBeforeBytes, headroomAfterBytes }, i) => ({
         ...podRow(node, node.pods[candidate.index] as RankedPod),
         priority: candidate.priority ?? null,
-        rank: i + 1,
+        rank: seal(i + 1),
         availableBeforeBytes: availableAt(run, headroomBeforeBytes),
         availableAfterBytes: availableAt(run, headroomAfterBytes),
       }));

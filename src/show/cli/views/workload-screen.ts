@@ -3,6 +3,7 @@
 import { formatAmount } from '../../../base/foundation/byte-text.ts';
 import { formatDate, hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
+import { earliest } from '../../../base/kubelet/place.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { killsStep, reviewStep } from '../../../explain/advice/remedies/review-step.ts';
 import { failedRunsText, killsBeganText } from '../../../explain/advice/words/kill-wording.ts';
@@ -196,7 +197,7 @@ function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, la
 function podsText(pods: readonly RankedPod[], { summary, snapshot }: WorkloadFacts): string {
   const classes = enumerate([...new Set(pods.flatMap(({ pod }) => pod.qosClass ?? []))]);
   const over = pods.filter(({ now }) => now.group === 'exceeds_request');
-  const rank = over.reduce((first, { now }) => Math.min(first, now.rank ?? Infinity), Infinity);
+  const rank = over.reduce((first, { now }) => Math.min(first, earliest(now.rank) ?? Infinity), Infinity);
   const isAlone = pods.length === 1;
   const excess = isAlone
     ? 'over its request'
@@ -209,7 +210,9 @@ function podsText(pods: readonly RankedPod[], { summary, snapshot }: WorkloadFac
 }
 
 function placeText(pods: readonly RankedPod[], rank: number, snapshot: Snapshot): string {
-  const first = new Set(pods.filter(({ now }) => now.group === 'exceeds_request' && now.rank === rank));
+  const first = new Set(
+    pods.filter(({ now }) => now.group === 'exceeds_request' && earliest(now.rank) === rank),
+  );
   const found = snapshot.nodes.flatMap((node) =>
     node.pods.filter((ranked) => first.has(ranked)).map((ranked) => ({ node, ranked })),
   );

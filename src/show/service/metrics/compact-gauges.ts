@@ -1,3 +1,4 @@
+import { earliest } from '../../../base/kubelet/place.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 import { nodeGauges } from './node-gauges.ts';
@@ -38,8 +39,8 @@ export function compactPodParts(pods: readonly RankedPod[], { has }: PodsAtRisk)
   const rank: Gauge<RankedPod> = {
     ...podEvictionRiskRank,
     samples(ranked, add) {
-      add(ranked.now.rank, 'now');
-      if (has(ranked, 'peak') || has(ranked, 'sizing')) add(ranked.peak.rank, 'peak');
+      add(earliest(ranked.now.rank), 'now');
+      if (has(ranked, 'peak') || has(ranked, 'sizing')) add(earliest(ranked.peak.rank), 'peak');
     },
   };
   // Alerts need the workload of every pod. Adding it to the group's labels saves a separate info series per pod.

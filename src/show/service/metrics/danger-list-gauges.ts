@@ -1,5 +1,6 @@
 /** The list of dangers as series. The labels that name a danger's node or workload stay the same while it lasts. */
 
+import { earliest } from '../../../base/kubelet/place.ts';
 import type { Labels } from '../../../base/prometheus/client.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { type Danger, dangerTimes, type WatchedSnapshot } from '../../../explain/dangers/danger.ts';
@@ -83,7 +84,7 @@ export const dangerListGauges = {
   dangerCauseRank: entry({
     name: 'evictrank_danger_cause_rank',
     help: 'Rank of the pod that causes the danger, in the eviction order for the resource that the node is short of.',
-    samples: ({ danger }, add) => add(danger.cause.rank),
+    samples: ({ danger }, add) => add(earliest(danger.cause.rank)),
   }),
   dangerLastEnd: entry({
     name: 'evictrank_danger_last_end_timestamp_seconds',

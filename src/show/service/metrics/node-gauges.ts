@@ -1,6 +1,6 @@
 import { configurableDiskSignals } from '../../../base/config/disk-settings.ts';
 import { PRESSURE_CONDITIONS } from '../../../base/kubelet/conditions.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { earliest, isRankOpen } from '../../../base/kubelet/place.ts';
 import { outsideBytes } from '../../../explain/advice/causes/system-use.ts';
 import { memoryExceptionOf } from '../../../rank/ranking/memory-eviction.ts';
 import { isSignalNearEviction } from '../../../rank/ranking/near-eviction.ts';
@@ -193,7 +193,7 @@ export const nodeGauges = {
     labels: ['namespace', 'pod'],
     help: 'Rank of the first three pods that the kubelet evicts for disk space. Absent if the order is unknown.',
     samples(ranked, add) {
-      for (const { pod, now } of diskPodsOf(ranked).first) add(now.rank, pod.namespace, pod.name);
+      for (const { pod, now } of diskPodsOf(ranked).first) add(earliest(now.rank), pod.namespace, pod.name);
     },
   }),
   nodeDiskPodUsage: node({

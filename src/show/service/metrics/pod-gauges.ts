@@ -1,3 +1,4 @@
+import { earliest } from '../../../base/kubelet/place.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { gaugesOf, shortened } from './gauge.ts';
 
@@ -10,8 +11,8 @@ export const podGauges = {
     labels: ['basis'],
     help: 'Place of the pod in the order in which its node evicts for memory; 1 is evicted first. Tied pods share a rank. Absent for pods that are never evicted, and if it depends on the unknown priority of the pod.',
     samples({ now, peak }, add) {
-      add(now.rank, 'now');
-      add(peak.rank, 'peak');
+      add(earliest(now.rank), 'now');
+      add(earliest(peak.rank), 'peak');
     },
   }),
   podComparatorGroup: pod({

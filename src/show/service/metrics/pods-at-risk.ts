@@ -4,6 +4,7 @@
  */
 
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { leadsOrder } from '../../../base/kubelet/place.ts';
 import { importantPriority } from '../../../explain/advice/nodes/node-state.ts';
 import { comparableDistance, nearestFirst } from '../../../explain/advice/threats/threat.ts';
 import { NameMap } from '../../../rank/cluster/names/name-map.ts';
@@ -169,7 +170,7 @@ function chooseOnNode({ ranked: node, danger }: NodeWithDanger, holder: Holder):
   // The next pod of a node in danger is always exported, even above the cap.
   if (nearest[0] !== undefined) holder.hold(nearest[0], 'order');
   admit(holder, { reason: 'order', chosen: [...nearest, ...first], ...onNode });
-  admit(holder, { reason: 'peak', chosen: pods.filter(({ peak }) => peak.rank === 1), ...onNode });
+  admit(holder, { reason: 'peak', chosen: pods.filter(({ peak }) => leadsOrder(peak)), ...onNode });
   // On a node in danger, export the usage of all pods: any of them can be the one that fills it, and the alert names that pod.
   const watched = isDanger(node.signals['memory.available'].state)
     ? pods

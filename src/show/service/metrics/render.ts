@@ -1,5 +1,5 @@
 import { sentences } from '../../../base/foundation/words.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { earliest, isRankOpen } from '../../../base/kubelet/place.ts';
 import type { Labels } from '../../../base/prometheus/client.ts';
 import { killFix } from '../../../explain/advice/remedies/kill-fix.ts';
 import { killsBeganText } from '../../../explain/advice/words/kill-wording.ts';
@@ -259,5 +259,5 @@ export function* renderSnapshot(
 
 function isExported({ now, peak }: RankedPod, maxRank: number): boolean {
   if (maxRank === 0) return true;
-  return [now, peak].some((place) => (place.rank ?? Infinity) <= maxRank || isRankOpen(place));
+  return [now, peak].some((place) => (earliest(place.rank) ?? Infinity) <= maxRank || isRankOpen(place));
 }

@@ -1,3 +1,4 @@
+import { earliest } from '../../../base/kubelet/place.ts';
 import { judgeNode } from '../../../explain/advice/threats/judge-node.ts';
 import { isLimit, type ThreatCause, unitOfCause } from '../../../explain/advice/threats/threat.ts';
 import { firstKilled } from '../../../rank/ranking/kernel-order.ts';
@@ -45,7 +46,7 @@ export function exportedPodsInDanger(
     if (pods.length >= maxPodsInDanger) break;
     pods.push(
       ...podsInDanger(ranked).filter(
-        (one) => (maxRank === 0 || (one.danger.rank ?? 0) <= maxRank) && isWanted(one.ranked),
+        (one) => (maxRank === 0 || (earliest(one.danger.rank) ?? 0) <= maxRank) && isWanted(one.ranked),
       ),
     );
   }
@@ -110,7 +111,7 @@ export const podDangerGauges = {
     name: 'evictrank_pod_danger_rank',
     labels: ['cause'],
     help: 'Rank of the pod in the eviction order for the signal in the label cause. Only for pods that have evictrank_pod_danger_info, and absent if the cause is a limit.',
-    samples: ({ danger: { cause, rank } }, add) => add(rank, cause),
+    samples: ({ danger: { cause, rank } }, add) => add(earliest(rank), cause),
   }),
   podDangerDistance: pod({
     name: 'evictrank_pod_danger_distance_bytes',

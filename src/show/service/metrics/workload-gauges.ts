@@ -1,4 +1,5 @@
 import { mebibyte } from '../../../base/foundation/byte-units.ts';
+import { earliest, isBound } from '../../../base/kubelet/place.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import type { WorkloadStanding } from '../../../rank/ranking/workload-standings.ts';
@@ -100,13 +101,13 @@ export const standingGauges = {
     name: 'evictrank_workload_earliest_rank',
     labels: ['qos_class', 'group'],
     help: 'Earliest rank of the pods of the workload, or 0 if none has a rank. The group is exceeds_request if any pod is over its request now, and no_pods while the workload has none. A family of runs has one series in place of its runs.',
-    samples: ({ rank = 0, qosClass = '', group = '', pods }, add) =>
-      add(rank, qosClass, pods.length > 0 ? group : 'no_pods'),
+    samples: ({ rank, qosClass = '', group = '', pods }, add) =>
+      add(earliest(rank) ?? 0, qosClass, pods.length > 0 ? group : 'no_pods'),
   }),
   workloadOpenOrder: standing({
     name: 'evictrank_workload_open_order',
     help: 'Always 1. Only if evictrank_workload_earliest_rank is a lower bound, because a pod of unknown priority may be evicted earlier.',
-    samples: ({ rankIsLowerBound }, add) => rankIsLowerBound && add(1),
+    samples: ({ rank }, add) => isBound(rank) && add(1),
   }),
   workloadRunningPodsRatio: standing({
     name: 'evictrank_workload_running_pods_peak_request_ratio',

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { requestText } from '../../../base/foundation/words.ts';
+import { hasMoved, rankText } from '../../../base/kubelet/place.ts';
 import { isHelpful } from '../../../explain/advice/remedies/helpful-change.ts';
 import { preemptionEffect } from '../../../explain/advice/remedies/side-effects.ts';
-import { rankText } from '../../../rank/ranking/rank-text.ts';
 import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
@@ -120,7 +120,7 @@ function changes(explanation: PodExplanation['explanation']): readonly Counterfa
   const { counterfactuals, now } = explanation;
   return counterfactuals.filter((one) =>
     one.kind === 'request'
-      ? one.now.rank !== now.rank || one.now.group !== now.group
+      ? hasMoved(one.now, now) || one.now.group !== now.group
       : one.kind === 'priority' && isHelpful(one, explanation),
   );
 }

@@ -1,7 +1,7 @@
 import { useRef } from 'preact/hooks';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count } from '../../../base/foundation/words.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import { isRankOpen } from '../../../base/kubelet/place.ts';
 import { describeFirstKill } from '../../../explain/advice/simulation/kernel-outcome.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import type { ProblemDetails } from '../../answers/schema.ts';

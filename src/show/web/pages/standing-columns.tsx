@@ -1,5 +1,5 @@
 /** The columns that every table of workloads has next to the ratio. */
-import { rankKey } from '../../../rank/ranking/rank-text.ts';
+import { type RankFields, rankKey } from '../../../base/kubelet/place.ts';
 import type { WorkloadRatioRow } from '../../answers/workloads/workload-ratios.ts';
 import { Unknown } from '../parts/amount.tsx';
 import { GroupChip, Rank } from '../parts/names.tsx';
@@ -7,7 +7,7 @@ import type { Column } from '../parts/table.tsx';
 
 type Standing = Pick<
   WorkloadRatioRow,
-  'replicas' | 'qosClass' | 'group' | 'rank' | 'rankIsLowerBound' | 'isEvictionOff'
+  'replicas' | 'qosClass' | 'group' | keyof RankFields | 'isEvictionOff'
 >;
 
 export const standingColumns: readonly Column<Standing>[] = [

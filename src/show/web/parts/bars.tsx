@@ -1,4 +1,4 @@
-import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
 import type { NodeRow } from '../../answers/nodes/nodes.ts';
 import { type Amount, Bytes, bytesText, Unknown } from './amount.tsx';

@@ -1,10 +1,9 @@
 /** Names of nodes, pods, groups and states, the same on all views. */
 
-import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
-import { isRankOpen } from '../../../base/kubelet/unknown-priority.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
+import { isBound, isRankOpen, type Place, rankOf, rankText } from '../../../base/kubelet/place.ts';
 import { pastStateNames, stateNames } from '../../../explain/advice/nodes/node-state.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
-import { rankText, type ShownPlace } from '../../../rank/ranking/rank-text.ts';
 import type { NodeState } from '../../../rank/ranking/signal-row.ts';
 import { formatAddress, type Scope } from '../address.ts';
 import { useService } from '../service.tsx';
@@ -13,17 +12,14 @@ export function GroupChip({ group }: { readonly group: ComparatorGroup | null })
   return <span class={`chip tone-${group}`}>{group === null ? 'not ranked' : groupNames[group]}</span>;
 }
 
-function rankMeaning(place: ShownPlace): string | undefined {
-  if (place.rankIsLowerBound) return 'At the earliest: pods of unknown priority may be evicted before it';
+function rankMeaning(place: Place): string | undefined {
+  if (isBound(rankOf(place))) return 'At the earliest: pods of unknown priority may be evicted before it';
   if (isRankOpen(place)) return 'Unknown, because the value of a PriorityClass is unknown';
   if (place.rank) return place.tied ? 'Shared with another pod' : undefined;
   return place.group === 'protected' ? 'The kubelet never evicts it' : 'Unknown, because data is missing';
 }
 
-export function Rank({
-  isEvictionOff,
-  ...place
-}: ShownPlace & { readonly isEvictionOff?: boolean | undefined }) {
+export function Rank({ isEvictionOff, ...place }: Place & { readonly isEvictionOff?: boolean | undefined }) {
   return (
     <>
       <span title={rankMeaning(place)}>{rankText(place)}</span>

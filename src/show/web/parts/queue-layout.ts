@@ -1,10 +1,10 @@
 /** Lays out a node's queue: a bar with a block for each pod, in eviction order, and a line at the threshold. */
 
 import { sortBy } from '../../../base/foundation/sort.ts';
-import type { ComparatorGroup } from '../../../base/kubelet/rank.ts';
+import type { ComparatorGroup } from '../../../base/kubelet/place.ts';
+import { exactRank, type Rank, type RankFields, rankFields, rankOf } from '../../../base/kubelet/place.ts';
 import { SIGNALS, type Signal, type StarvedResource } from '../../../base/kubelet/threshold.ts';
 import type { DangerKind } from '../../../explain/dangers/danger.ts';
-import { boundOf } from '../../../rank/ranking/rank-text.ts';
 import type { PastEviction } from '../../answers/incidents/past.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import type { NodeSignal } from '../../answers/signals/signals.ts';
@@ -13,8 +13,7 @@ import type { Simulation } from '../../answers/simulation.ts';
 export interface QueuedPod {
   readonly namespace: string;
   readonly pod: string;
-  readonly rank: number | null;
-  readonly rankIsLowerBound?: true | undefined;
+  readonly rank: Rank | undefined;
   readonly isProtected: boolean;
   readonly usage: number;
   /** The part of `usage` above the request. */
@@ -44,7 +43,7 @@ export interface QueueLayout {
 }
 
 /** The fields that a pod has in each of the API's eviction orders. */
-interface ListedPod extends Pick<QueuedPod, 'namespace' | 'pod' | 'rank' | 'rankIsLowerBound' | 'isEvicted'> {
+interface ListedPod extends Pick<QueuedPod, 'namespace' | 'pod' | 'isEvicted'>, RankFields {
   readonly group: ComparatorGroup | null;
   readonly usage: number | null;
   readonly request: number | null;
@@ -63,18 +62,17 @@ const byMemory = (pod: MemoryPod): ListedPod => ({
 function inKernelOrder(pods: readonly (MemoryPod & { readonly kernelRank: number | null })[]): ListedPod[] {
   return sortBy(pods, ({ kernelRank }) => kernelRank).map((pod) => ({
     ...byMemory(pod),
-    rank: pod.kernelRank,
-    rankIsLowerBound: undefined,
+    ...rankFields(pod.kernelRank === null ? undefined : exactRank(pod.kernelRank)),
     group: (pod.usageBytes ?? 0) > (pod.requestBytes ?? Infinity) ? 'exceeds_request' : 'within_request',
   }));
 }
 
 function blockOf(listed: ListedPod): QueuedPod[] {
-  const { namespace, pod, rank, group, usage, request, isEvicted = false } = listed;
+  const { namespace, pod, group, usage, request, isEvicted = false } = listed;
   if (usage === null) return [];
   const over = group === 'exceeds_request' ? Math.max(0, usage - (request ?? usage)) : 0;
   return [
-    { namespace, pod, rank, ...boundOf(listed), isProtected: group === 'protected', isEvicted, usage, over },
+    { namespace, pod, rank: rankOf(listed), isProtected: group === 'protected', isEvicted, usage, over },
   ];
 }
 
@@ -176,6 +174,6 @@ function lineName({ signal, threshold, softHeadroom }: NodeSignal): string {
 
 function pressurePods({ pressureOrder: order }: NodeDetail, signal: Signal): readonly ListedPod[] {
   if (order?.signal !== signal) return [];
-  const unknown = { rank: null, group: null, usage: null, request: null };
+  const unknown = { ...rankFields(undefined), group: null, usage: null, request: null };
   return [...order.pods, ...order.unknownPods.map((name) => ({ ...name, ...unknown }))];
 }

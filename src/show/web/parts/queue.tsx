@@ -3,8 +3,8 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../../../base/foundation/words.ts';
+import { leadsOrder, placeLabel } from '../../../base/kubelet/place.ts';
 import type { Signal } from '../../../base/kubelet/threshold.ts';
-import { placeLabel } from '../../../rank/ranking/rank-text.ts';
 import type { DangerRow } from '../../answers/incidents/dangers.ts';
 import type { Scope } from '../address.ts';
 import { signalAmountText } from './amount.tsx';
@@ -34,7 +34,7 @@ export function Queue({
 }: QueueProps & { readonly subject?: string; readonly when?: string }) {
   const [pointed, point] = useState(subject);
   const { pods, unknownPods } = queue;
-  const named = pods.find((pod) => nameOf(pod) === pointed) ?? pods.findLast(({ rank }) => rank === 1);
+  const named = pods.find((pod) => nameOf(pod) === pointed) ?? pods.findLast(leadsOrder);
   return (
     <figure class="queue queue--large">
       <p class="queue__gap">
@@ -74,12 +74,7 @@ export function SmallQueue({
   return (
     <figure class="queue" onMouseLeave={() => point(undefined)}>
       <figcaption>{named ? <PodLine pod={named} queue={queue} scope={scope} /> : children}</figcaption>
-      <Blocks
-        queue={queue}
-        named={named ?? queue.pods.findLast(({ rank }) => rank === 1)}
-        onPoint={point}
-        cause={cause}
-      />
+      <Blocks queue={queue} named={named ?? queue.pods.findLast(leadsOrder)} onPoint={point} cause={cause} />
     </figure>
   );
 }
@@ -164,7 +159,7 @@ function Blocks({ queue, named, onPoint, hasLabels, cause }: BlocksProps) {
 function PodLine({ pod, queue: { signal }, scope }: QueueProps & { readonly pod: QueuedPod }) {
   return (
     <p class="queue__pod">
-      {pod.rank !== null && <strong>{placeLabel(pod)} </strong>}
+      {pod.rank && <strong>{placeLabel(pod)} </strong>}
       <PodLink {...pod} {...scope} /> {signalAmountText(pod.usage, signal)}
       {remarkOn(pod, signal)}
       {pod.isEvicted && <strong>: evicted</strong>}

@@ -1,7 +1,7 @@
 /** A pod's nearest danger, if that is not the eviction for memory. */
 
+import { placeLabel } from '../../../base/kubelet/place.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
-import { placeLabel } from '../../../rank/ranking/rank-text.ts';
 import type { PodDangerFacts } from '../../answers/signals/nearest-threat.ts';
 import { Bytes, Unknown, wholeText } from './amount.tsx';
 

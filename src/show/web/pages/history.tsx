@@ -1,5 +1,4 @@
 import { useState } from 'preact/hooks';
-import { compareText } from '../../../base/foundation/text.ts';
 import { parseDurationMs } from '../../../base/foundation/time.ts';
 import { capitalized, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { spanText } from '../../../explain/dangers/wording.ts';
@@ -9,7 +8,7 @@ import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts'
 import { type Address, apiPath, replaceParameters, viewAddress } from '../address.ts';
 import { AbsentEnds } from '../parts/absent-ends.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
-import { SearchField, SelectField } from '../parts/fields.tsx';
+import { NameFilter, SearchField, SelectField } from '../parts/fields.tsx';
 import { IncidentRow } from '../parts/incident-row.tsx';
 import { type Ends, type Incident, incidentsOf, isDated } from '../parts/incidents.ts';
 import { PageHead, Sentences } from '../parts/layout.tsx';
@@ -35,9 +34,7 @@ export function HistoryPage({ address }: { readonly address: Address }) {
   const { evictions = [], unattributed = [] } = evicted.data ?? {};
   const { kills = [] } = killed.data ?? {};
   const ends = filtered({ evictions, unattributed, kills }, search, namespace);
-  const namespaces = new Set(
-    [...evictions, ...kills, { namespace }].map((row) => row.namespace).filter(Boolean),
-  );
+  const namespaces = [...evictions, ...kills].map((row) => row.namespace);
   const dataSeconds = killed.data?.dataSeconds;
   const evictionTotal = ends.unattributed
     .filter(isDated)
@@ -70,20 +67,8 @@ export function HistoryPage({ address }: { readonly address: Address }) {
         />
       </PageHead>
       <div class="toolbar">
-        <SearchField
-          label="Filter by name or node"
-          value={search}
-          onChange={(text) => replaceParameters(address, { search: text })}
-        />
-        <SelectField
-          label="Namespace"
-          value={namespace}
-          options={[
-            ['', 'All namespaces'],
-            ...[...namespaces].sort(compareText).map((name) => [name, name] as const),
-          ]}
-          onChange={(next) => replaceParameters(address, { namespace: next })}
-        />
+        <SearchField label="Filter by name or node" address={address} />
+        <NameFilter address={address} parameter="namespace" names={namespaces} />
         <p role="status">
           {sentences(
             found.length > 0 &&

@@ -1,14 +1,13 @@
-import { compareText } from '../../../base/foundation/text.ts';
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
 import { describeDays, knownDaysText } from '../../../explain/advice/nodes/node-outlook.ts';
 import { resourceTitles } from '../../../explain/advice/words/signal-wording.ts';
 import { exceptionNames } from '../../../rank/ranking/memory-eviction.ts';
 import type { NodeList, NodeRow } from '../../answers/nodes/nodes.ts';
-import { type Address, apiPath, replaceParameters } from '../address.ts';
+import { type Address, apiPath } from '../address.ts';
 import { Bytes, signalAmountText, Unknown, wholeText } from '../parts/amount.tsx';
 import { MemoryBar, MemoryLegend, memoryParts } from '../parts/bars.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
-import { SearchField, SelectField } from '../parts/fields.tsx';
+import { NameFilter, SearchField } from '../parts/fields.tsx';
 import { Answer, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { NodeLink, PodLink, StateChip } from '../parts/names.tsx';
@@ -27,24 +26,13 @@ export function NodesPage({ address }: { readonly address: Address }) {
       <Answer to={apiPath(['nodes'], { cluster })} what="nodes">
         {({ nodes }: NodeList) => {
           const rows = nodes.filter((row) => matches(row, search) && (pool === '' || row.pool === pool));
-          const pools = [...new Set([pool, ...nodes.map((row) => row.pool ?? '')])]
-            .filter(Boolean)
-            .sort(compareText);
+          const pools = nodes.map((row) => row.pool);
           return (
             <>
               <div class="toolbar">
-                <SearchField
-                  label="Filter by node or next pod"
-                  value={search}
-                  onChange={(text) => replaceParameters(address, { search: text })}
-                />
-                {pools.length > 0 && (
-                  <SelectField
-                    label="Pool"
-                    value={pool}
-                    options={[['', 'All pools'], ...pools.map((name) => [name, name] as const)]}
-                    onChange={(name) => replaceParameters(address, { pool: name })}
-                  />
+                <SearchField label="Filter by node or next pod" address={address} />
+                {(pools.some(Boolean) || pool !== '') && (
+                  <NameFilter address={address} parameter="pool" names={pools} />
                 )}
                 <p role="status">
                   {rows.length < nodes.length && `${wholeText(rows.length)} of `}

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { percentText } from '../../../base/foundation/percent-text.ts';
-import { requestText } from '../../../base/foundation/words.ts';
+import { capitalized, requestText } from '../../../base/foundation/words.ts';
 import { oomKilledReason } from '../../../base/kubelet/ending-cause.ts';
 import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import type { DangerRow } from '../../answers/incidents/dangers.ts';
@@ -17,17 +17,7 @@ import { priorityText } from '../parts/amount.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
 import { EvictionNotice, useEvictions } from '../parts/evicted-pods.tsx';
 import { KilledPod, Kills, LastKill } from '../parts/kills.tsx';
-import {
-  Absent,
-  Answer,
-  Card,
-  capitalized,
-  Facts,
-  Fold,
-  Notice,
-  PageHead,
-  sentence,
-} from '../parts/layout.tsx';
+import { Absent, Answer, Card, Facts, Fold, Notice, PageHead, sentence } from '../parts/layout.tsx';
 import { NodeLink } from '../parts/names.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { Queue } from '../parts/queue.tsx';

@@ -5,7 +5,7 @@ import { type Address, apiPath, formatAddress, replaceParameters } from '../addr
 import { priorityText, wholeText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { EvictedMatches } from '../parts/evicted-pods.tsx';
-import { SearchField, SelectField } from '../parts/fields.tsx';
+import { NameFilter, SearchField, SelectField } from '../parts/fields.tsx';
 import { Absent, PageHead } from '../parts/layout.tsx';
 import { LongTable } from '../parts/long-table.tsx';
 import { useResource } from '../service.tsx';
@@ -43,20 +43,8 @@ export function PodsPage({ address }: { readonly address: Address }) {
         <ClusterField address={address} />
       </PageHead>
       <div class="toolbar">
-        <SearchField
-          label="Filter by name or deploy/name"
-          value={given('search')}
-          onChange={(text) => set('search', text)}
-        />
-        <SelectField
-          label="Namespace"
-          value={given('namespace')}
-          options={[...new Set(['', ...namespaces, given('namespace')])].map((name) => [
-            name,
-            name || 'All namespaces',
-          ])}
-          onChange={(value) => set('namespace', value)}
-        />
+        <SearchField label="Filter by name or deploy/name" address={address} />
+        <NameFilter address={address} parameter="namespace" names={namespaces} />
         <SelectField
           label="Priority"
           value={given('min_priority')}

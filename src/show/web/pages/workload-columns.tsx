@@ -1,5 +1,5 @@
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
-import { count, sentences } from '../../../base/foundation/words.ts';
+import { capitalized, count, sentences } from '../../../base/foundation/words.ts';
 import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
 import { noteWithCommand, planStatusIds, statusName } from '../../../explain/sizing/plan-entry.ts';
@@ -8,7 +8,7 @@ import { formatAddress } from '../address.ts';
 import { AlertMark } from '../parts/alert-mark.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
-import { capitalized, sentence } from '../parts/layout.tsx';
+import { sentence } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
 import { standingColumns } from './standing-columns.tsx';

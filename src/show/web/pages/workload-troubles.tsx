@@ -1,11 +1,11 @@
 import type { ComponentChildren } from 'preact';
-import { count, periodText } from '../../../base/foundation/words.ts';
+import { capitalized, count, periodText } from '../../../base/foundation/words.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
 import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { formatAddress } from '../address.ts';
 import { useEvictions } from '../parts/evicted-pods.tsx';
 import { isEndOfWorkload } from '../parts/incidents.ts';
-import { Absent, capitalized, Fold, Notice, sentence } from '../parts/layout.tsx';
+import { Absent, Fold, Notice, sentence } from '../parts/layout.tsx';
 
 /** The evictions of a workload, and the findings that its row in the table has. */
 export function WorkloadTroubles({ row }: { readonly row: WorkloadRow }): ComponentChildren {

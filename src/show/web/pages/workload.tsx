@@ -6,7 +6,6 @@ import { count, sentences } from '../../../base/foundation/words.ts';
 import { lowConfidenceText } from '../../../explain/advice/words/peak-name.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
-import type { KillLead } from '../../answers/incidents/kill-lead.ts';
 import type { KillList } from '../../answers/incidents/kills.ts';
 import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import type { PodList } from '../../answers/pods/pods.ts';
@@ -24,18 +23,8 @@ import { apiPath, formatAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
 import { AlertMark, conditionText } from '../parts/alert-mark.tsx';
 import { useCluster } from '../parts/cluster-choice.tsx';
-import { KillCause, KillTable } from '../parts/kills.tsx';
-import {
-  Absent,
-  Answer,
-  Card,
-  capitalized,
-  Facts,
-  Notice,
-  PageHead,
-  Sentences,
-  sentence,
-} from '../parts/layout.tsx';
+import { KillTable, KillVerdict } from '../parts/kills.tsx';
+import { Absent, Answer, Card, Facts, Notice, PageHead, Sentences, sentence } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { AdviceDetails } from '../parts/request-advice.tsx';
@@ -128,7 +117,7 @@ function InOneCluster({
       {list && !row && (
         <>
           {killed?.lead ? (
-            <Killed lead={killed.lead} />
+            <KillVerdict lead={killed.lead} />
           ) : (
             !isLoading(kills) && <Notice>No workload of this name has pods now.</Notice>
           )}
@@ -215,14 +204,14 @@ function Workload({
           <Absent error={undefined} what="OOM kills" />
         </section>
       ) : killed?.lead ? (
-        <Killed lead={killed.lead} fix={isQuestion ? `${advice.step}.` : killed.lead.fix}>
+        <KillVerdict lead={isQuestion ? { ...killed.lead, fix: `${advice.step}.` } : killed.lead}>
           {(usage || change) && (
             <p>
               {usage} {change}
             </p>
           )}
           {details}
-        </Killed>
+        </KillVerdict>
       ) : (
         <section
           class={`card verdict tone-${(row.peakBytes ?? 0) > (row.requestBytes ?? Infinity) ? 'tight' : 'system'}`}
@@ -289,25 +278,5 @@ function Workload({
         </Card>
       )}
     </>
-  );
-}
-
-function Killed({
-  lead,
-  fix = lead.fix,
-  children,
-}: {
-  readonly lead: KillLead;
-  readonly fix?: string;
-  readonly children?: ComponentChildren;
-}): ComponentChildren {
-  return (
-    <section class="card verdict tone-evicting" aria-label="Verdict">
-      <h2 class="headline">
-        <span class="chip when">OOM-KILLED</span> {capitalized(lead.reason)}
-      </h2>
-      <KillCause lead={{ ...lead, fix }} />
-      {children}
-    </section>
   );
 }

@@ -1,22 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
-import { compareText } from '../../../base/foundation/text.ts';
 import { count } from '../../../base/foundation/words.ts';
 import { planHeadline } from '../../../plan/review/plan-totals.ts';
 import { totalsOf, withPatches } from '../../../plan/review/totals.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
 import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
-import type { WorkloadList, WorkloadRow } from '../../answers/workloads/workloads.ts';
-import {
-  type Address,
-  apiPath,
-  replaceParameters,
-  type Scope,
-  viewAddress,
-  withParameters,
-} from '../address.ts';
+import type { WorkloadList } from '../../answers/workloads/workloads.ts';
+import { type Address, apiPath, type Scope, viewAddress, withParameters } from '../address.ts';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
-import { SearchField, SelectField } from '../parts/fields.tsx';
+import { NameFilter, SearchField } from '../parts/fields.tsx';
 import { TotalFigures } from '../parts/figure.tsx';
 import { Absent, Answer, Card, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
@@ -55,7 +47,8 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
   const given = (name: string) => address.parameters.get(name) ?? '';
   const [search, namespace, kind, team] = [given('search'), given('namespace'), given('kind'), given('team')];
   const cluster = useCluster(address);
-  const teams = valuesOf(list.workloads, 'team');
+  const column = (field: 'team' | 'namespace' | 'workloadKind'): readonly (string | null)[] =>
+    list.workloads.map((row) => row[field]);
   // Reading a week of evictions is costly for Prometheus, so the page does it once for each hour of data.
   const evicted = useResource<EvictionList>(
     apiPath(['evictions'], { since: `${weekDays}d`, cluster }),
@@ -83,32 +76,13 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
       {plan?.shared && <p>{planHeadline(plan, rows.length)}</p>}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
-        <SearchField
-          label="Filter by name or deploy/name"
-          value={search}
-          onChange={(text) => replaceParameters(address, { search: text })}
-        />
+        <SearchField label="Filter by name or deploy/name" address={address} />
         <ClusterField address={address} />
-        {(teams.length > 0 || team !== '') && (
-          <SelectField
-            label="Team"
-            value={team}
-            options={[['', 'All teams'], ...teams]}
-            onChange={(text) => replaceParameters(address, { team: text })}
-          />
+        {(column('team').some(Boolean) || team !== '') && (
+          <NameFilter address={address} parameter="team" names={column('team')} />
         )}
-        <SelectField
-          label="Namespace"
-          value={namespace}
-          options={[['', 'All namespaces'], ...valuesOf(list.workloads, 'namespace')]}
-          onChange={(text) => replaceParameters(address, { namespace: text })}
-        />
-        <SelectField
-          label="Kind"
-          value={kind}
-          options={[['', 'All kinds'], ...valuesOf(list.workloads, 'workloadKind')]}
-          onChange={(text) => replaceParameters(address, { kind: text })}
-        />
+        <NameFilter address={address} parameter="namespace" names={column('namespace')} />
+        <NameFilter address={address} parameter="kind" names={column('workloadKind')} />
         <Download label="Download CSV" path={pathOf('csv')} file="workloads.csv" />
         <Download label="Download report" path={pathOf('html')} file="review.html" />
         <Download label="Download patches" path={pathOf('patch')} file="memory.yaml" />
@@ -139,11 +113,6 @@ function useElapsed(ms: number): boolean {
     return () => clearTimeout(timer);
   }, [ms]);
   return hasElapsed;
-}
-
-function valuesOf(rows: readonly WorkloadRow[], field: 'namespace' | 'workloadKind' | 'team') {
-  const values = [...new Set(rows.flatMap((row) => row[field] ?? []))].sort(compareText);
-  return values.map((value) => [value, value] as const);
 }
 
 /** Lists the entries of the setting `review.exception` with their reasons, and the entries that apply to no workload. */

@@ -6,7 +6,11 @@ import { Card, sentence } from './layout.tsx';
 type Action = NodeDetail['actions'][number];
 
 /** A command to copy, with its effect. */
-export function CommandStep({ step: { command, effect, isFinal } }: { readonly step: Action }) {
+export function CommandStep({
+  step: { command, effect, isFinal },
+}: {
+  readonly step: Pick<Action, 'command'> & Partial<Action>;
+}) {
   return (
     <div class="step">
       <div>
@@ -16,7 +20,7 @@ export function CommandStep({ step: { command, effect, isFinal } }: { readonly s
           </p>
         )}
         <Command text={command} />
-        <p class="minor">{sentence(effect)}</p>
+        {effect && <p class="minor">{sentence(effect)}</p>}
       </div>
       <CopyButton label="Copy" text={command} />
     </div>

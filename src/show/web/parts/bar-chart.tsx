@@ -132,6 +132,11 @@ export function BarChart({
   );
 }
 
+/** Labels each quarter of an hour, in a chart with a bar for each minute. */
+export function quarterMark({ at }: { readonly at: string }): string | undefined {
+  return /:(00|15|30|45):00\.000/.test(at) ? at.slice(11, 16) : undefined;
+}
+
 /** A round number slightly above the highest bar whose half is round, too. */
 function roundTop(bytes: number): number {
   const wanted = bytes * 1.08;

@@ -1,7 +1,7 @@
 import { enumerate } from '../../../base/foundation/words.ts';
-import { type Address, replaceParameters } from '../address.ts';
+import type { Address } from '../address.ts';
 import { useService } from '../service.tsx';
-import { SelectField } from './fields.tsx';
+import { NameFilter } from './fields.tsx';
 import { Notice } from './layout.tsx';
 
 /**
@@ -17,14 +17,7 @@ export function ClusterField({ address }: { readonly address: Address }) {
   const chosen = useCluster(address);
   const names = chosen === null || served.includes(chosen) ? served : [...served, chosen];
   if (names.length < 2) return null;
-  return (
-    <SelectField
-      label="Cluster"
-      value={chosen ?? ''}
-      options={[['', 'All clusters'], ...names.map((name) => [name, name] as const)]}
-      onChange={(cluster) => replaceParameters(address, { cluster })}
-    />
-  );
+  return <NameFilter address={address} parameter="cluster" names={names} />;
 }
 
 /** In a fleet, a link can reach the wrong instance, whose empty lists would look like good news. */

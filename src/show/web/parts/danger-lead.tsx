@@ -1,13 +1,12 @@
 /** An entry of the list of dangers, as the page of its node shows it. */
 import type { ComponentChildren } from 'preact';
-import { count } from '../../../base/foundation/words.ts';
+import { capitalized, count } from '../../../base/foundation/words.ts';
 import type { DangerTime } from '../../../explain/dangers/danger.ts';
 import type { DangerList, DangerRow } from '../../answers/incidents/dangers.ts';
 import { type Address, apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { CommandStep } from './actions.tsx';
 import { useCluster } from './cluster-choice.tsx';
-import { capitalized } from './layout.tsx';
 
 const timeTones: Readonly<Record<DangerTime, string>> = {
   now: 'evicting',

@@ -1,13 +1,12 @@
 /** The list of dangers, each with its picture. */
 import { useState } from 'preact/hooks';
-import { count, sentences } from '../../../base/foundation/words.ts';
+import { capitalized, count, sentences } from '../../../base/foundation/words.ts';
 import type { DangerList, DangerRow } from '../../answers/incidents/dangers.ts';
 import type { NodeDetail, NodeRow } from '../../answers/nodes/nodes.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { bytesText, wholeText } from './amount.tsx';
 import { Step, WhenChip } from './danger-lead.tsx';
-import { capitalized } from './layout.tsx';
 import { SmallQueue, SmallQueueLegend } from './queue.tsx';
 import { dangerQueue } from './queue-layout.ts';
 

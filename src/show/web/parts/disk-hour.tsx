@@ -3,7 +3,7 @@ import type { NodeDisk } from '../../answers/nodes/node-disk.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import { apiPath, type Scope } from '../address.ts';
 import { useResource } from '../service.tsx';
-import { BarChart } from './bar-chart.tsx';
+import { BarChart, quarterMark } from './bar-chart.tsx';
 import { Absent, Card } from './layout.tsx';
 
 /** Shows how the filesystem of the node's worst signal filled up. It renders nothing if Prometheus doesn't measure it. */
@@ -26,9 +26,7 @@ export function DiskHour({ node, scope }: { readonly node: NodeDetail; readonly 
         <BarChart
           layers={{ within_request: data.points.map(({ available }) => [0, available]) }}
           line={threshold ? { bytes: threshold, text: 'evictions begin below' } : undefined}
-          marks={data.points.map(({ at }) =>
-            /:(00|15|30|45):00\.000/.test(at) ? at.slice(11, 16) : undefined,
-          )}
+          marks={data.points.map(quarterMark)}
           words={`${signal} in this hour`}
           scaleText={text}
         >

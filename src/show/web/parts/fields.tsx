@@ -1,34 +1,30 @@
+import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { compareText } from '../../../base/foundation/text.ts';
+import { capitalized } from '../../../base/foundation/words.ts';
+import { type Address, replaceParameters } from '../address.ts';
 
 export const settleMs = 150;
 
-/** Applies the text once typing has paused. */
-export function SearchField({
-  label,
-  value,
-  onChange,
-}: {
-  readonly label: string;
-  readonly value: string;
-  readonly onChange: (text: string) => void;
-}) {
-  // What is typed takes precedence until it is applied, so a late `value` never replaces newer letters.
+/** Sets the parameter `search` of the address once typing has paused. */
+export function SearchField({ label, address }: { readonly label: string; readonly address: Address }) {
+  // What is typed takes precedence until it is applied, so a late address never replaces newer letters.
   const [typed, type] = useState<string>();
   useEffect(() => {
     if (typed === undefined) return undefined;
     const timer = setTimeout(() => {
-      onChange(typed);
+      replaceParameters(address, { search: typed });
       type((latest) => (latest === typed ? undefined : latest));
     }, settleMs);
     return () => clearTimeout(timer);
-  }, [typed, onChange]);
+  }, [typed, address]);
   return (
     <input
       type="search"
       class="search"
       aria-label={label}
       placeholder={label}
-      value={typed ?? value}
+      value={typed ?? address.parameters.get('search') ?? ''}
       autocomplete="off"
       spellcheck={false}
       maxLength={253}
@@ -56,6 +52,28 @@ export function SelectField({
         </option>
       ))}
     </select>
+  );
+}
+
+interface NameFilterProps {
+  readonly address: Address;
+  /** It also labels the field. */
+  readonly parameter: 'cluster' | 'namespace' | 'pool' | 'team' | 'kind';
+  /** In any order, and with repeats. */
+  readonly names: readonly (string | null)[];
+}
+
+/** Chooses one of the names, or all. The name in the address is listed even if no row has it, so that the filter stays visible. */
+export function NameFilter({ address, parameter, names }: NameFilterProps): JSX.Element {
+  const chosen = address.parameters.get(parameter) ?? '';
+  const listed = [...new Set([...names, chosen])].flatMap((name) => name || []).sort(compareText);
+  return (
+    <SelectField
+      label={capitalized(parameter)}
+      value={chosen}
+      options={[['', `All ${parameter}s`], ...listed.map((name) => [name, name] as const)]}
+      onChange={(name) => replaceParameters(address, { [parameter]: name })}
+    />
   );
 }
 

@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { count } from '../../../base/foundation/words.ts';
+import { capitalized, count } from '../../../base/foundation/words.ts';
 import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
 import type { KillLead } from '../../answers/incidents/kill-lead.ts';
 import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { momentBefore } from './incidents.ts';
-import { Absent, capitalized, Fold, Sentences } from './layout.tsx';
+import { Absent, Fold, Sentences } from './layout.tsx';
 import { NodeLink, PodLink } from './names.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
@@ -35,7 +35,7 @@ export function Kills(choice: KillChoice) {
   );
 }
 
-export function KillCause({ lead: { cause, fix } }: { readonly lead: KillLead }) {
+function KillCause({ lead: { cause, fix } }: { readonly lead: KillLead }) {
   return (
     <>
       <p>{cause}</p>
@@ -43,6 +43,24 @@ export function KillCause({ lead: { cause, fix } }: { readonly lead: KillLead })
         <strong>{fix}</strong>
       </p>
     </>
+  );
+}
+
+export function KillVerdict({
+  lead,
+  children,
+}: {
+  readonly lead: KillLead;
+  readonly children?: ComponentChildren;
+}): ComponentChildren {
+  return (
+    <section class="card verdict tone-evicting" aria-label="Verdict">
+      <h2 class="headline">
+        <span class="chip when">OOM-KILLED</span> {capitalized(lead.reason)}
+      </h2>
+      <KillCause lead={lead} />
+      {children}
+    </section>
   );
 }
 
@@ -82,18 +100,14 @@ export function KilledPod({
   const { cluster, namespace } = last;
   const { kind, name: owner = name } = last.workload ?? {};
   return (
-    <section class="card verdict tone-evicting" aria-label="Verdict">
-      <h2 class="headline">
-        <span class="chip when">OOM-KILLED</span> {capitalized(lead.reason)}
-      </h2>
-      <KillCause lead={lead} />
+    <KillVerdict lead={lead}>
       <KillTable kills={kills} />
       <p>
         <a href={formatAddress(['workloads', namespace, owner], { kind, cluster })}>
           All kills of its workload
         </a>
       </p>
-    </section>
+    </KillVerdict>
   );
 }
 

@@ -1,7 +1,7 @@
 import type { NodeMemory } from '../../answers/incidents/past.ts';
 import type { Scope } from '../address.ts';
 import { bytesText } from './amount.tsx';
-import { BarChart } from './bar-chart.tsx';
+import { BarChart, quarterMark } from './bar-chart.tsx';
 import { MemoryLegend } from './bars.tsx';
 import { PodLink } from './names.tsx';
 
@@ -47,7 +47,7 @@ export function LastHour({
               ? undefined
               : { bytes: limitBytes, text: isLimitOfPods ? 'limit of all pods' : nodeLimitText }
           }
-          marks={points.map(({ at }) => (/:(00|15|30|45):00\.000/.test(at) ? at.slice(11, 16) : undefined))}
+          marks={points.map(quarterMark)}
           words="Memory used in this hour"
         >
           <MemoryLegend

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
-import type { NodeState } from '../../../rank/ranking/signal-row.ts';
+import { capitalized } from '../../../base/foundation/words.ts';
 import type { FieldError } from '../../answers/schema.ts';
 import { useAddress, viewAddress, withParameters } from '../address.ts';
 import { ProblemError, useResource, useService } from '../service.tsx';
@@ -63,17 +63,15 @@ let hasShownView = false;
 export function Card({
   title,
   tools,
-  tone,
   children,
 }: {
   readonly title: string;
-  readonly tone?: NodeState | undefined;
   readonly tools?: ComponentChildren;
   readonly children: ComponentChildren;
 }) {
   const id = useId();
   return (
-    <section class={`card${tone === undefined ? '' : ` verdict tone-${tone}`}`} aria-labelledby={id}>
+    <section class="card" aria-labelledby={id}>
       <div class="card__head">
         <h2 id={id}>{title}</h2>
         {tools}
@@ -225,10 +223,6 @@ export function Facts({ facts }: { readonly facts: Readonly<Record<string, Compo
         ))}
     </dl>
   );
-}
-
-export function capitalized(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }
 
 /** Turns a lower-case phrase of the API into a sentence. */

@@ -1,20 +1,13 @@
 import type { ComponentChildren } from 'preact';
 import type { RequestAdvice } from '../../answers/workloads/request-advice.ts';
-import { Command } from './command.tsx';
+import { CommandStep } from './actions.tsx';
 import { CopyButton } from './fields.tsx';
 
 function Answers({ first, command, others }: NonNullable<RequestAdvice['answers']>): ComponentChildren {
   return (
     <>
       <p>{first}</p>
-      {command && (
-        <div class="step">
-          <div>
-            <Command text={command} />
-          </div>
-          <CopyButton label="Copy" text={command} />
-        </div>
-      )}
+      {command && <CommandStep step={{ command }} />}
       {others && <p>{others}</p>}
     </>
   );

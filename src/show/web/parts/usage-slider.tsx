@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { readAmount } from '../../../base/foundation/amount.ts';
+import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { bytesText } from './amount.tsx';
 
-const mebibyte = 2 ** 20;
 const stepMebibytes = 16;
 /** Browsers refuse to change the address more than about ten times a second. */
 const pauseMs = 120;

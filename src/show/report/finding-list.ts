@@ -1,7 +1,7 @@
 /** What the HTML and Markdown reports say about each workload and node, in one place. */
 
 import { sortBy } from '../../base/foundation/sort.ts';
-import { count } from '../../base/foundation/words.ts';
+import { capitalized, count } from '../../base/foundation/words.ts';
 import { findingName } from '../../explain/sizing/growth-text.ts';
 import { heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
@@ -136,7 +136,7 @@ function statementsOn(
   const found = sortBy(findings, urgencyOf).map((finding) => {
     const saving = finding.id === 'over_requested' && workload ? savingAside(report, [workload]) : '';
     return {
-      title: findingName(finding).replace(/^./, (letter) => letter.toUpperCase()),
+      title: capitalized(findingName(finding)),
       text: `${finding.numbers}. ${remedyText({ ...finding, remedy: finding.remedy + saving })}`,
     };
   });

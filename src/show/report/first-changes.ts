@@ -2,14 +2,12 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { isForMemory } from '../../explain/incidents/evictions.ts';
-import type { ScrapedEviction } from '../../explain/incidents/pod-end.ts';
 import type { Finding } from '../../plan/review/findings.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { dangerOf, nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
-import { fullName } from '../../rank/cluster/names/names.ts';
 import type { Report } from './report.ts';
-import { findingsOf } from './text.ts';
+import { nodeSubjectName, subjectsOf } from './text.ts';
 import { ownEvictions, workloadOf } from './window-events.ts';
 
 interface FirstChange {
@@ -22,10 +20,6 @@ interface FirstChange {
   readonly changeBytes: number | undefined;
 }
 
-interface Subject extends Omit<FirstChange, 'finding'> {
-  readonly findings: readonly Finding[];
-}
-
 const maxChanges = 5;
 
 /**
@@ -33,60 +27,35 @@ const maxChanges = 5;
  * the largest saving. `--sort` and `--top` don't change them.
  */
 export function firstChanges(report: Report): readonly FirstChange[] {
+  const { workloads, matching = workloads } = report;
   const evicted = ownEvictions(report).filter(isForMemory);
-  const subjects = [
-    clusterSubject(report),
-    ...nodeSubjects(report, evicted),
-    ...workloadSubjects(report, evicted),
-  ];
-  const changes = subjects.flatMap(mostUrgentChange);
+  const ofNodes = Map.groupBy(evicted, ({ cluster, node }) => nodeSubjectName({ cluster, name: node }));
+  const ofWorkloads = Map.groupBy(evicted, (eviction) => nameOf({ workload: workloadOf(eviction) }));
+  // This order decides between equally urgent findings.
+  const mostDangerFirst = sortBy(sortBy(matching, nameOf), dangerOf, { isDescending: true });
+  const changes = subjectsOf(report, mostDangerFirst).flatMap(
+    ({ name, findings, workload }): FirstChange | [] => {
+      const open = findings.filter((one) => workload === undefined || needsAction(one, workload, report));
+      const [finding] = sortBy(open, urgencyOf);
+      if (finding === undefined) return [];
+      return {
+        subject: name,
+        evictions: (workload ? ofWorkloads : ofNodes).get(name)?.length ?? 0,
+        oomKills: workload?.oomKills ?? 0,
+        changeBytes: workload?.effect?.changeBytes,
+        finding,
+      };
+    },
+  );
   const savings = largestSavingsFirst(changes);
   const placesForDangers = savings.length === 0 ? maxChanges : maxChanges - 1;
   return [...worstDangersFirst(changes).slice(0, placesForDangers), ...savings].slice(0, maxChanges);
-}
-
-const noFigures = { evictions: 0, oomKills: 0, changeBytes: undefined } as const;
-
-function clusterSubject({ cluster, filters }: Report): Subject {
-  return {
-    ...noFigures,
-    subject: filters === undefined ? 'cluster' : 'pending pods',
-    findings: cluster.findings,
-  };
-}
-
-function nodeSubjects({ nodes }: Report, evicted: readonly ScrapedEviction[]): readonly Subject[] {
-  const evictedByNode = Map.groupBy(evicted, ({ cluster, node }) => fullName({ cluster, name: node }));
-  return nodes.map((node) => ({
-    ...noFigures,
-    subject: `node ${fullName(node)}`,
-    findings: node.findings,
-    evictions: evictedByNode.get(fullName(node))?.length ?? 0,
-  }));
-}
-
-/** Those in most danger come first, which decides between equally urgent findings. */
-function workloadSubjects(report: Report, evicted: readonly ScrapedEviction[]): readonly Subject[] {
-  const { workloads, matching = workloads } = report;
-  const evictedByWorkload = Map.groupBy(evicted, (eviction) => nameOf({ workload: workloadOf(eviction) }));
-  return sortBy(sortBy(matching, nameOf), dangerOf, { isDescending: true }).map((workload) => ({
-    subject: nameOf(workload),
-    findings: findingsOf(workload, report).filter((finding) => needsAction(finding, workload, report)),
-    evictions: evictedByWorkload.get(nameOf(workload))?.length ?? 0,
-    oomKills: workload.oomKills ?? 0,
-    changeBytes: workload.effect?.changeBytes,
-  }));
 }
 
 function needsAction(finding: Finding, workload: WorkloadReview, report: Report): boolean {
   // Pods that are never evicted are in no danger from a low request.
   if (isDanger(finding) && !workload.isInDanger) return false;
   return !isWaste(finding) || isSavingPlanned(workload, report);
-}
-
-function mostUrgentChange({ findings, ...figures }: Subject): FirstChange | [] {
-  const [finding] = sortBy(findings, urgencyOf);
-  return finding === undefined ? [] : { ...figures, finding };
 }
 
 function worstDangersFirst(changes: readonly FirstChange[]): readonly FirstChange[] {

@@ -15,12 +15,12 @@ import {
   teamColumns,
   teamTitle,
 } from '../answers/pools/team-table.ts';
+import type { TextColumn } from '../answers/text-column.ts';
 import { isFleetReport } from './fleet-total.ts';
 import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
 import { freedByPlan, pricedWorkloads, priceOfRequests, savedBytes } from './savings.ts';
 import { plannedTotals, shownTotals } from './scope.ts';
-import type { Column } from './text.ts';
 import { killTally, mayMissEvictions, ownEvictions, ownKills, tallyOf, workloadOf } from './window-events.ts';
 
 /** All costs are per month. */
@@ -122,7 +122,7 @@ export function groupTotals(
 
 interface GroupTable {
   readonly title: string;
-  readonly columns: readonly Column<GroupTotals>[];
+  readonly columns: readonly TextColumn<GroupTotals>[];
   readonly rows: readonly GroupTotals[];
 }
 
@@ -139,15 +139,15 @@ export function groupTable(report: Report, mostRows?: number): GroupTable | unde
   if (rows.length < 2) return undefined;
   const number = (
     title: string,
-    text: Column<GroupTotals>['text'],
+    text: TextColumn<GroupTotals>['text'],
     dropOrder?: number,
-  ): Column<GroupTotals> => ({
+  ): TextColumn<GroupTotals> => ({
     title,
     text,
     align: 'right',
     ...(dropOrder !== undefined && { dropOrder }),
   });
-  const columns: Column<GroupTotals>[] = [
+  const columns: TextColumn<GroupTotals>[] = [
     ...teamColumns(hasTeams),
     number('Evictions', ({ evictions }) => String(evictions ?? '?'), 4),
     number('OOM kills', ({ oomKills }) => String(oomKills ?? '?'), 3),

@@ -4,6 +4,7 @@ import { renderToString } from 'preact-render-to-string';
 import { printableLine } from '../../base/foundation/text.ts';
 import { count } from '../../base/foundation/words.ts';
 import { withPatches } from '../../plan/review/totals.ts';
+import type { TextColumn } from '../answers/text-column.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
 import { Savings } from '../web/parts/savings.tsx';
@@ -18,7 +19,7 @@ import { reviewHead, reviewNotes } from './head.ts';
 import { periodText, reviewTitle } from './heading.ts';
 import { openingCapacity, type Report, type Section } from './report.ts';
 import { plannedTotals, reviewTotals, savingRowsIn } from './scope.ts';
-import { columnsOf, type Column as TextColumn } from './text.ts';
+import { columnsOf } from './text.ts';
 
 export function reviewHtml(review: Report, evaluatedAtMs: number): string {
   return `<!doctype html>

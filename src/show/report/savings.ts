@@ -41,12 +41,10 @@ export function pricedWorkloads(
 
 /** What the plan frees in the whole cluster, where memory has a price. Without a plan, what all recommendations free. */
 export function freedByPlan(report: Report): number {
-  const bytes =
-    freedByPlans.get(report) ??
-    (plannedTotals(report, pricedWorkloads(report, report.all ?? report.workloads)) ?? report.cluster)
-      .freedBytes;
-  freedByPlans.set(report, bytes);
-  return bytes;
+  return freedByPlans.getOrInsertComputed(report, () => {
+    const totals = plannedTotals(report, pricedWorkloads(report, report.all ?? report.workloads));
+    return (totals ?? report.cluster).freedBytes;
+  });
 }
 
 /**

@@ -3,7 +3,7 @@
 import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { percentText } from '../../base/foundation/percent-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
-import { sentences } from '../../base/foundation/words.ts';
+import { capitalized, sentences } from '../../base/foundation/words.ts';
 import { requestRatioText, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
 import { exceptionText, unusedExceptionText } from '../../explain/sizing/exceptions.ts';
 import { measuredPeakBytes } from '../../explain/sizing/hourly-peaks.ts';
@@ -26,17 +26,7 @@ import { nameOf } from '../../plan/review/review.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
 import { urgencyOf } from '../../plan/review/workload-findings.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
-
-export interface Column<Row> {
-  readonly title: string;
-  readonly text: (row: Row) => string;
-  /** The cell's text on a narrow terminal. */
-  readonly shortText?: (row: Row) => string;
-  readonly isName?: boolean;
-  readonly align?: 'right';
-  /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */
-  readonly dropOrder?: number;
-}
+import type { TextColumn } from '../answers/text-column.ts';
 
 function mebibytes(bytes: number | undefined): string {
   return bytes === undefined ? '?' : formatMebibytes(bytes);
@@ -102,7 +92,7 @@ function changeCell(workload: WorkloadReview, review: ScopedReview): string {
 }
 
 /** The recommendation, unless the plan advises something else. */
-function adviceColumn(review: ScopedReview): Column<WorkloadReview> {
+function adviceColumn(review: ScopedReview): TextColumn<WorkloadReview> {
   function cell(workload: WorkloadReview, isShort: boolean): string {
     const entry = entryOf(workload, review);
     const { requestBytes } = workload.recommendation;
@@ -126,7 +116,7 @@ function adviceColumn(review: ScopedReview): Column<WorkloadReview> {
 }
 
 /** A narrow terminal never omits the request, the ratio or the new request. A snapshot has no plan, and so no status. */
-export function columnsOf(review: ScopedReview): readonly Column<WorkloadReview>[] {
+export function columnsOf(review: ScopedReview): readonly TextColumn<WorkloadReview>[] {
   return [
     { title: 'Workload', isName: true, text: nameOf, shortText: ({ workload }) => shortNameOf({ workload }) },
     { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
@@ -149,7 +139,7 @@ export function columnsOf(review: ScopedReview): readonly Column<WorkloadReview>
   ];
 }
 
-function statusColumn(review: ScopedReview): Column<WorkloadReview> {
+function statusColumn(review: ScopedReview): TextColumn<WorkloadReview> {
   const text = (workload: WorkloadReview): string => {
     const entry = entryOf(workload, review);
     if (entry === undefined) return '';
@@ -174,11 +164,14 @@ export interface Subject {
   readonly workload?: WorkloadReview;
 }
 
+export const nodeSubjectName = (node: Pick<NodeReview, 'cluster' | 'name'>): string =>
+  `node ${fullName(node)}`;
+
 export function subjectsOf(review: ScopedReview, workloads = review.workloads): readonly Subject[] {
   const { cluster, nodes, filters } = review;
   return [
     { name: filters === undefined ? 'cluster' : 'pending pods', findings: cluster.findings },
-    ...nodes.map((node) => ({ name: `node ${fullName(node)}`, findings: node.findings, node })),
+    ...nodes.map((node) => ({ name: nodeSubjectName(node), findings: node.findings, node })),
     ...workloads.map((workload) => ({
       name: nameOf(workload),
       findings: findingsOf(workload, review),
@@ -196,7 +189,7 @@ export function foundIn(review: ScopedReview): readonly (readonly [string, Findi
 }
 
 export function remedyText({ remedy }: Finding): string {
-  return `${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}.`;
+  return `${capitalized(remedy)}.`;
 }
 
 /** What these changes free and add together. */

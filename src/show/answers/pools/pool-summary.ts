@@ -6,7 +6,6 @@ import {
   type FullNode,
   isEvidenceMissing,
   type PoolCapacity,
-  type Removal,
   type UnscheduledPod,
 } from '../../../rank/cluster/pools/pool-figures.ts';
 import { isUnchecked, type Unchecked } from '../../../rank/inputs/facts/catalogue.ts';
@@ -176,12 +175,9 @@ function offerText(
   namesPools: boolean,
   priceText?: PriceText,
 ): string | undefined {
-  const sumOf = (amountOf: (removal: Removal) => number): number =>
-    sumOver(pools, ({ removal }) => (removal ? amountOf(removal) : 0));
-  const now = sumOf((removal) => removal.nodes.length);
-  const later = sumOf(({ afterPlan }) => afterPlan.length);
+  const offer = totalOffer(pools);
+  const { now, later, bytes } = offer;
   if (later === 0) return undefined;
-  const bytes = sumOf(({ afterPlanBytes }) => afterPlanBytes);
   const cost = priceText ? `, which costs ${priceText(bytes)}` : '';
   const shrinking = pools.filter(({ removal }) => removal?.afterPlan.length);
   const days = shrinking.flatMap(({ removal }) => removal?.knownDays ?? []);
@@ -191,14 +187,35 @@ function offerText(
   const amount = namesPools
     ? `${count(now || later, 'node')} from ${namesOf(shrinking)}`
     : `${now || later} of ${openNodes} nodes`;
-  const proviso = offerProviso(pools);
-  if (now === 0)
-    return `You can remove up to ${amount} after the changes${proviso}, but none before. ${saving}`;
-  return `You can remove ${amount} now${later > now ? `, and up to ${later} after the changes` : ''}${proviso}. ${saving}`;
+  return `${offerSentence(offer, amount)} ${saving}`;
+}
+
+interface TotalOffer {
+  /** How many nodes can be removed now, and how many after the changes. */
+  readonly now: number;
+  readonly later: number;
+  /** The memory of the nodes that can be removed after the changes. */
+  readonly bytes: number;
+  readonly proviso: string;
+}
+
+export function totalOffer(pools: readonly PoolCapacity[]): TotalOffer {
+  return {
+    now: sumOver(pools, ({ removal }) => removal?.nodes.length ?? 0),
+    later: sumOver(pools, ({ removal }) => removal?.afterPlan.length ?? 0),
+    bytes: sumOver(pools, ({ removal }) => removal?.afterPlanBytes ?? 0),
+    proviso: offerProviso(pools),
+  };
+}
+
+/** @param amount names the first nodes that can be removed, such as `2 of 9 nodes`. */
+export function offerSentence({ now, later, proviso }: TotalOffer, amount: string): string {
+  if (now === 0) return `You can remove up to ${amount} after the changes${proviso}, but none before.`;
+  return `You can remove ${amount} now${later > now ? `, and up to ${later} after the changes` : ''}${proviso}.`;
 }
 
 /** The end of a sentence that offers the nodes of these pools. It is empty if the offer rests on no unchecked fact. */
-export function offerProviso(pools: readonly PoolCapacity[]): string {
+function offerProviso(pools: readonly PoolCapacity[]): string {
   const open = new Set(
     pools.flatMap(({ removal }) => (removal?.afterPlan.length ? (removal.conditions ?? []) : [])),
   );

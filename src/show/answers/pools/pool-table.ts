@@ -4,6 +4,7 @@ import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { enumerate, sentences, windowName } from '../../../base/foundation/words.ts';
 import { isRemovalKnown, maxSpareNodes, poolVerdicts } from '../../../rank/cluster/pools/pool-figures.ts';
 import type { Unwritten } from '../schema.ts';
+import type { TextColumn } from '../text-column.ts';
 import { wholePercent } from './pool-wording.ts';
 import type { CapacityFields, Clusters } from './pools.ts';
 
@@ -15,15 +16,7 @@ export interface PoolRow extends Unwritten<CapacityFields> {
   readonly pools: Cluster['pools'];
 }
 
-interface PoolColumn {
-  readonly title: string;
-  /** Replaces the title on a page, where a heading can wrap. */
-  readonly longTitle?: string;
-  readonly text: (row: PoolRow) => string;
-  readonly align?: 'right';
-  readonly isName?: boolean;
-  readonly dropOrder?: number;
-}
+type PoolColumn = TextColumn<PoolRow>;
 
 export interface PoolTable {
   readonly columns: readonly PoolColumn[];

@@ -1,21 +1,15 @@
 /** The table of teams, or of namespaces, that the terminal, the web UI and the reports share. */
+
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import type { Totals } from '../../../plan/review/totals.ts';
+import type { TextColumn } from '../text-column.ts';
 
 export interface TeamRow extends Totals {
   /** Null for the workloads without the team label. */
   readonly name: string | null;
   /** Includes those without a pod now, whose changes the amounts include too. */
   readonly allWorkloads: number;
-}
-
-export interface TeamColumn<Row = TeamRow> {
-  readonly title: string;
-  readonly text: (row: Row) => string;
-  readonly align?: 'right';
-  readonly isName?: boolean;
-  readonly dropOrder?: number;
 }
 
 export function teamTitle(hasTeams: boolean): string {
@@ -39,7 +33,7 @@ function amountText(bytes: number | null): string {
   return bytes === 0 ? '0' : readableBytes(bytes);
 }
 
-export function teamColumns(hasTeams: boolean): readonly TeamColumn[] {
+export function teamColumns(hasTeams: boolean): readonly TextColumn<TeamRow>[] {
   return [
     { title: hasTeams ? 'Team' : 'Namespace', isName: true, text: ({ name }) => name ?? '(no label)' },
     { title: 'Workloads', align: 'right', dropOrder: 1, text: ({ allWorkloads }) => String(allWorkloads) },

@@ -12,7 +12,6 @@ import { type SignalName, signalChoice, signalGaps } from '../../answers/signals
 import type { CommandContext } from '../options/command-context.ts';
 import { noteNamespace } from '../reading/selection.ts';
 import { type Answer, dataFormats, print } from '../terminal/output.ts';
-import { limitDangerLines } from '../views/containers.ts';
 import { podFormats, podRow } from '../views/pods.ts';
 import { describeNodesWithoutThreshold } from '../views/ratio-screen.ts';
 import { nearLimitLines } from '../views/signal-cells.ts';
@@ -97,8 +96,8 @@ function memoryFormats(
     ...formats,
     table(layout) {
       const lines = [
-        ...limitDangerLines(nearMemoryLimits, layout),
-        ...nearLimitLines(storageLimits, layout),
+        ...nearLimitLines('memory', nearMemoryLimits, layout),
+        ...nearLimitLines('storage', storageLimits, layout),
         '',
       ];
       return `${formats.table?.(layout)}${lines.join('\n')}`;

@@ -33,6 +33,7 @@ import { comparedNotes } from '../../report/patch.ts';
 import { changeNotes, isInTitle, riskNotes, titleOfChange } from '../../report/patch-notes.ts';
 import { sumsOf } from '../../report/text.ts';
 import { uncheckedNote } from '../../report/unchecked.ts';
+import { workloadOf } from '../../report/window-events.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
 import { sidecarNote } from './change-text.ts';
 import type { SettingProposal } from './environment-text.ts';
@@ -341,10 +342,7 @@ function evidenceOf(change: ReviewPatch, { evictions, plan }: PullRequest): read
   const isRead = planOf(plan.chosen).has(review);
   const evicted = (isRead ? evictions : undefined)?.evictions
     .filter(isForMemory)
-    .filter(
-      ({ cluster, namespace, workload: owner }) =>
-        workloadKeyText({ cluster, namespace, ...owner }) === workloadKeyText(workload),
-    );
+    .filter((one) => workloadKeyText(workloadOf(one)) === workloadKeyText(workload));
   const events = sentences(
     evictions && !isRead && 'evictions are unknown',
     evicted !== undefined && evicted.length > 0 && `${count(evicted.length, 'eviction')} for memory`,

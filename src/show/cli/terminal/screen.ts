@@ -1,6 +1,7 @@
 /** The parts of a screen, which is the short form of an answer for people: a verdict, and a few labeled lines below it. */
 
 import { printable } from '../../../base/foundation/text.ts';
+import { capitalized } from '../../../base/foundation/words.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { foldedLines, wrap } from './table.ts';
 import type { Color, Layout } from './terminal.ts';
@@ -52,7 +53,7 @@ export function stepLines(
         )
       : []),
     ...commandField(isFinal ? '' : label, command, layout),
-    ...field('', `${effect.charAt(0).toUpperCase()}${effect.slice(1)}.`, layout),
+    ...field('', `${capitalized(effect)}.`, layout),
     ...(undo === undefined ? [] : [`${margin}Afterward: ${printable(undo)}`]),
   ];
 }

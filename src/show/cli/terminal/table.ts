@@ -1,22 +1,11 @@
 import { formatMebibytes, readableBytes } from '../../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { printable, printableLine } from '../../../base/foundation/text.ts';
+import type { TextColumn } from '../../answers/text-column.ts';
 import { fitColumns, gapWidth, type SizedColumn, tableWidth, widthOf } from './fit-columns.ts';
 import type { Layout } from './terminal.ts';
 
-/** A column, the same in the terminal and in Markdown. */
-export interface Column<Row> {
-  readonly title: string;
-  /** Replaces the title if the table is too wide. */
-  readonly shortTitle?: string;
-  /** Its cells start with a name, which gets its own line on a terminal if the row would not fit otherwise. */
-  readonly isName?: boolean;
-  readonly text: (row: Row) => string;
-  /** Replaces `text` on a narrow terminal, before any column is omitted. */
-  readonly shortText?: (row: Row) => string;
-  readonly align?: 'right';
-  /** On a narrow terminal, columns are omitted in this order, 1 first; undefined = never. */
-  readonly dropOrder?: number;
+export interface Column<Row> extends TextColumn<Row> {
   /** Only `--output wide` shows the column. */
   readonly isWide?: true;
   readonly color?: (row: Row) => keyof Layout['colors'] | undefined;

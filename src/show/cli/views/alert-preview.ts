@@ -5,6 +5,7 @@ import { timeOverText } from '../../../explain/sizing/time-over.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { PreviewedAlert, PreviewedWorkload, SilentWorkload, TeamPreview } from '../../alerts/preview.ts';
 import { highestFirst, otherRatios } from '../../alerts/preview.ts';
+import { screenText } from '../terminal/screen.ts';
 import type { Column } from '../terminal/table.ts';
 import { mebibytes, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
@@ -125,12 +126,11 @@ export function previewText(teams: readonly TeamPreview[], layout: Layout): stri
     .map(([, { sign, meaning }]) => `${sign} ${meaning}`);
   const wrapped = (lines: readonly string[], hang = 0): string[] =>
     lines.flatMap((line) => wrap(line, layout, { hang }));
-  const parts = [
+  return screenText(
     wrap(headline(rows), layout).map(layout.colors.bold),
     table([...first, ...alertColumns], rows, layout),
     wrapped(legend),
     wrapped(otherThresholds(teams, rows)),
     wrapped(notAlertedLines(teams), 2),
-  ];
-  return parts.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
+  );
 }

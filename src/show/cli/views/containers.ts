@@ -1,11 +1,9 @@
 import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
-import { count } from '../../../base/foundation/words.ts';
-import type { LimitDanger } from '../../../explain/advice/threats/near-limit.ts';
 import type { ContainerUse } from '../../answers/pods/containers.ts';
 import { isDistanceUnsure, limitNote } from '../../answers/pods/limit-range.ts';
 import type { Unwritten } from '../../answers/schema.ts';
-import { bullets, type Column, table, wrap } from '../terminal/table.ts';
+import { type Column, table } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 type Row = Unwritten<ContainerUse>;
@@ -41,16 +39,4 @@ const columns: readonly Column<Row>[] = [
 export function containerLines(containers: readonly Row[], layout: Layout): string[] {
   if (!containers.some(({ limitRatio }) => typeof limitRatio === 'number')) return [];
   return [...table(columns, containers, layout), limitNote(containers)].map((line) => `  ${line}`);
-}
-
-export function limitDangerLines(dangers: readonly LimitDanger[], layout: Layout): string[] {
-  if (dangers.length === 0 || layout.isBare) return [];
-  return [
-    '',
-    ...wrap(`${count(dangers.length, 'pod')} close to a memory limit:`, layout).map(layout.colors.bold),
-    ...bullets(
-      dangers.map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`),
-      layout,
-    ),
-  ];
 }

@@ -1,26 +1,24 @@
 /** The kernel's order on the screen of a node that has no eviction threshold for memory. */
 
-import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { verbsFor } from '../../../explain/advice/words/tense.ts';
 import type { HitPod } from '../../../explain/dangers/danger.ts';
 import { workloadName } from '../../../explain/dangers/wording.ts';
 import { firstKilled, type KernelPlace, kernelOrder } from '../../../rank/ranking/kernel-order.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { totalText } from '../../report/text.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { queueRows, replicasName, restLines } from './queue-rows.ts';
 
-const amount = (bytes: number | undefined): string => (bytes === undefined ? '?' : readableBytes(bytes));
-
 const columns: readonly Column<readonly KernelPlace[]>[] = [
   { title: '#', align: 'right', text: ([first]) => String(first?.rank) },
   { title: 'KILL ORDER', isName: true, text: replicasName },
-  { title: 'USES', align: 'right', text: ([first]) => amount(first?.pod.usageBytes) },
+  { title: 'USES', align: 'right', text: ([first]) => totalText(first?.pod.usageBytes) },
   {
     title: 'REQUESTS',
     align: 'right',
-    text: ([first]) => (first?.pod.requestBytes === 0 ? 'nothing' : amount(first?.pod.requestBytes)),
+    text: ([first]) => (first?.pod.requestBytes === 0 ? 'nothing' : totalText(first?.pod.requestBytes)),
   },
 ];
 

@@ -4,7 +4,8 @@ import { count } from '../../../base/foundation/words.ts';
 import type { Signal } from '../../../base/kubelet/threshold.ts';
 import type { LimitUse } from '../../../explain/advice/threats/own-limits.ts';
 import { unitOf } from '../../../explain/advice/words/signal-wording.ts';
-import { bullets, sizeCell, wrap } from '../terminal/table.ts';
+import { titled } from '../terminal/screen.ts';
+import { bullets, sizeCell } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 
 export function amountCell(amount: number | null, signal: Signal): string {
@@ -16,13 +17,16 @@ export function distanceCell(distance: number | null, signal: Signal): string {
   return `${distance ? '≥ ' : ''}${amountCell(distance, signal)}`;
 }
 
-/** The pods that are close to a storage limit of their own, to print below a table. */
-export function nearLimitLines(limits: readonly LimitUse[], layout: Layout): string[] {
+/** The pods that are close to a limit of their own, to print below a table. */
+export function nearLimitLines(
+  kind: 'memory' | 'storage',
+  limits: readonly Pick<LimitUse, 'namespace' | 'pod' | 'sentence'>[],
+  layout: Layout,
+): string[] {
   if (limits.length === 0 || layout.isBare) return [];
   const shown = limits.map(({ namespace, pod, sentence }) => `${namespace}/${pod}: ${sentence}`);
   return [
     '',
-    ...wrap(`${count(limits.length, 'pod')} close to a storage limit:`, layout).map(layout.colors.bold),
-    ...bullets(shown, layout),
+    ...titled(`${count(limits.length, 'pod')} close to a ${kind} limit:`, bullets(shown, layout), layout),
   ];
 }

@@ -51,7 +51,7 @@ function csvOf(rows: readonly PlaceRow[]): string {
 export function placeFormats(pods: readonly PlaceRow[], nearLimits: readonly LimitUse[]): Answer {
   return {
     table: (layout) =>
-      [...table(columns, pods, layout), ...nearLimitLines(nearLimits, layout), ''].join('\n'),
+      [...table(columns, pods, layout), ...nearLimitLines('storage', nearLimits, layout), ''].join('\n'),
     name: () =>
       nameLines(
         'pod',

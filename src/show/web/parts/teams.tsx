@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
-import type { TeamColumn, TeamRow } from '../../answers/pools/team-table.ts';
+import type { TeamRow } from '../../answers/pools/team-table.ts';
+import type { TextColumn } from '../../answers/text-column.ts';
 import { type Column, Table } from './table.tsx';
 
 interface TeamsProps<Row> {
   readonly title: string;
-  readonly columns: readonly TeamColumn<Row>[];
+  readonly columns: readonly TextColumn<Row>[];
   readonly rows: readonly Row[];
   /** Returns the link of a row's name. A report has no links. */
   readonly addressOf?: (row: Row) => string | undefined;

@@ -6,19 +6,22 @@ import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.
 import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
 import { coverageText } from '../../explain/sizing/look-back-text.ts';
 import { fewPodsNote } from '../../explain/sizing/pod-peaks.ts';
+import { overheadOf } from '../../explain/sizing/request-change.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
 import { type RolloutNeeds, rolloutNotes } from '../../plan/review/plan-room.ts';
 import { nameOf } from '../../plan/review/review.ts';
 import { sumsOf } from './text.ts';
 
 export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined): string {
-  const { hourly, oomKills = 0 } = change.review;
+  const { hourly, oomKills = 0, spec } = change.review;
+  const overheadBytes = spec ? overheadOf(spec) : 0;
   const pods = countedPods(change.review);
   const isCut = change.patchedChangeBytes < 0;
   const hasRoom = needs?.isRehearsed === true && rolloutNotes(needs).length === 0;
   const fewPods = fewPodsNote(change.review, change.patchedBytes);
   return sentences(
     actionText(change),
+    overheadBytes > 0 && `That includes the pod's overhead of ${formatMebibytes(overheadBytes)}.`,
     (!fewPods || oomKills > 0) &&
       hourly &&
       `It peaked at ${formatMebibytes(hourly.peakBytes)}${exceptSkippedDays(change.review)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,

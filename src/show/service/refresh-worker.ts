@@ -111,7 +111,6 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
         return loop.scope();
       },
       windowMs: config.windowMs,
-      clock: systemClock,
     }),
     podHours: (pod: RunningPod) => loop.ledger.podHours(pod),
     knownKills: (search: SearchRange) => knownKillsOf(loop.ledger, config.windowMs, search),

@@ -111,7 +111,7 @@ function Freshness({ address }: { readonly address: Address }) {
   const { status, lostSinceMs } = useService();
   const problems = status?.data?.problems.filter(isDataGap).length ?? 0;
   const lacksPriorities = status?.data?.problems.some(({ kind }) => kind === 'priority_class_unmapped');
-  const isFresh = status?.data != null && !status.stale;
+  const isFresh = status?.data != null && !status.stale && status.lastRefresh.outcome !== 'failed';
   return (
     <a
       href={viewAddress('data', address.scope)}
@@ -129,7 +129,12 @@ function Freshness({ address }: { readonly address: Address }) {
 
 function ageText(status: Status | undefined): string {
   if (status === undefined) return 'Connecting';
-  return status.data === null ? 'No data yet' : `Data ${durationText(status.data.ageSeconds)} old`;
+  return status.data === null ? 'No data yet' : `Data ${durationText(ageSecondsOf(status))} old`;
+}
+
+/** If the store has stalled, its last samples are older than the time at which they were evaluated. */
+function ageSecondsOf({ data, stale }: Status): number {
+  return Math.max(data?.ageSeconds ?? 0, (stale && data?.storeLagSeconds) || 0);
 }
 
 /** What is wrong with the service or its data, once, at the top of every view. */
@@ -155,7 +160,7 @@ function ServiceNotice() {
   if (stale || lastRefresh.outcome === 'failed') {
     return (
       <Notice tone="warning" title={stale ? 'The data is old' : 'The last refresh failed'}>
-        {lastRefresh.error ?? 'There was no new data for more than three refresh intervals.'}
+        {lastRefresh.error ?? `There has been no new data for ${durationText(ageSecondsOf(status))}.`}
       </Notice>
     );
   }

@@ -1,5 +1,4 @@
 import { describeError, EvictrankError } from '../../base/foundation/errors.ts';
-import type { Clock } from '../../base/foundation/time.ts';
 import { listContainers, type PodSpec } from '../../base/kubelet/pod-spec.ts';
 import { canceledBy } from '../../base/prometheus/cancellation.ts';
 import { isCanceled, PrometheusError } from '../../base/prometheus/failures.ts';
@@ -22,7 +21,8 @@ export type PodDetailOutcome =
   (PodDetail & { readonly memory?: MemoryByContainer | undefined }) | { readonly unavailable: string };
 
 interface PodDetailBackend extends Backend {
-  readonly clock: Clock;
+  /** The time of the snapshot that has the pod. If the store lags, the present has no series of it. */
+  readonly timeMs: number;
   /** Longest wait for all queries of one pod: a user is waiting for the page. */
   readonly timeoutMs?: number;
   /** Without a window, the peaks of containers are not read. */
@@ -31,10 +31,10 @@ interface PodDetailBackend extends Backend {
 
 /** Doesn't reject if the backend fails: an explanation without containers is better than none. */
 export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Promise<PodDetailOutcome> {
-  const { client, scope, clock, timeoutMs = 5_000 } = backend;
+  const { client, scope, timeMs, timeoutMs = 5_000 } = backend;
   try {
     const signal = AbortSignal.timeout(timeoutMs);
-    const question = { client, scope, timeMs: clock(), signal };
+    const question = { client, scope, timeMs, signal };
     const [detail, memory, bounds] = await Promise.all([
       readMeasuredDetail(pod, question),
       readContainerMemory(pod, question, backend.windowMs),
@@ -54,10 +54,10 @@ export async function askForPodDetail(pod: Pod, backend: PodDetailBackend): Prom
 export async function withContainerPeaks(
   detail: PodDetailOutcome,
   pod: Pod,
-  { client, scope, clock, windowMs }: PodDetailBackend,
+  { client, scope, timeMs, windowMs }: PodDetailBackend,
 ): Promise<PodDetailOutcome> {
   if ('unavailable' in detail) return detail;
-  const question = { client, scope, timeMs: clock() };
+  const question = { client, scope, timeMs };
   const [scraped, bounds] = await Promise.all([
     readContainerMemory(pod, question, windowMs),
     readBounds(pod, question),
@@ -100,10 +100,9 @@ async function measure(spec: PodSpec, pod: Pod, question: Question): Promise<Mea
   }
 }
 
-/** @param atMs undefined = now. */
-export type PodDetailReader = (pod: Pod, atMs?: number, caller?: AbortSignal) => Promise<PodDetailOutcome>;
+export type PodDetailReader = (pod: Pod, timeMs: number, caller?: AbortSignal) => Promise<PodDetailOutcome>;
 
-/** Specs rarely change, so an answer is cached, but only briefly, because a resize should show soon. */
+/** An answer is for one snapshot, which the next refresh replaces. */
 const keptSeconds = 60;
 /** Reloading a page must not add load to a failing backend. */
 const failureKeptSeconds = 10;
@@ -111,18 +110,17 @@ const failureKeptSeconds = 10;
 const podsAtOnce = 32;
 
 /** Queries Prometheus when a pod is viewed, and caches the answer. */
-export function createPodDetailReader(backend: PodDetailBackend): PodDetailReader {
+export function createPodDetailReader(backend: Omit<PodDetailBackend, 'timeMs'>): PodDetailReader {
   const ask = createSharedQuestions<PodDetailOutcome>({
     atOnce: Number.POSITIVE_INFINITY,
     mostOpen: podsAtOnce,
     mostKept: 1_000,
     keptSeconds: (outcome) => ('unavailable' in outcome ? failureKeptSeconds : keptSeconds),
   });
-  return async (pod, atMs, caller) => {
-    const key = joinKey(pod.cluster, pod.namespace, pod.name, pod.uid, atMs?.toString());
-    const clock = atMs === undefined ? backend.clock : () => atMs;
+  return async (pod, timeMs, caller) => {
+    const key = joinKey(pod.cluster, pod.namespace, pod.name, pod.uid, String(timeMs));
     const question = (signal: AbortSignal): Promise<PodDetailOutcome> =>
-      askForPodDetail(pod, { ...backend, clock, client: canceledBy(signal, backend.client) });
+      askForPodDetail(pod, { ...backend, timeMs, client: canceledBy(signal, backend.client) });
     try {
       return await ask(key, question, caller);
     } catch (error) {

@@ -8,6 +8,7 @@ import type { ClusterCapacity } from '../../rank/cluster/pools/pool-figures.ts';
 import { failureText } from '../../rank/cluster/problems/extra-problems.ts';
 import { details } from '../../rank/inputs/refresh/extra-inputs.ts';
 import type { ExtraRunner } from '../../rank/inputs/refresh/extra-runner.ts';
+import { noAnswerYet } from '../../rank/inputs/refresh/extras.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { cpu } from '../extras/cpu.ts';
@@ -39,10 +40,13 @@ export interface KnownEvictions {
   readonly evictions?: readonly NodeEvictions[] | undefined;
 }
 
-function historyFailureOf(runner: ExtraRunner): string | undefined {
+/** Only the service computes pools before their history is read. */
+function historyFailureOf(runner: ExtraRunner, isService: boolean): string | undefined {
   const names = [poolNames.name, poolWeek.name, todaysRequests.name];
   const failed = runner.states().find(({ name, error }) => names.includes(name) && error !== undefined);
-  return failed && failureText(failed);
+  if (failed && failed.error !== noAnswerYet) return failureText(failed);
+  const isLoading = failed !== undefined || (isService && runner.resultOf(poolWeek) === undefined);
+  return isLoading ? 'The history of pools is still loading.' : undefined;
 }
 
 export const pools: SnapshotExtra<readonly ClusterCapacity[], KnownEvictions & Pick<CoreFacts, 'phase'>> = {
@@ -65,7 +69,7 @@ export const pools: SnapshotExtra<readonly ClusterCapacity[], KnownEvictions & P
   isHeavy: true,
   cooldownMsPerPod: 18,
   async run(_question, { snapshot, runner, phase, evictions = runner.resultOf(poolEvictions) }) {
-    const historyFailure = historyFailureOf(runner);
+    const historyFailure = historyFailureOf(runner, phase !== undefined);
     const clusters = await finishInBackground(capacityInSteps(snapshot, evictions));
     const capacity = historyFailure ? clusters.map((cluster) => ({ ...cluster, historyFailure })) : clusters;
     // Without their traits, pools would get other names. The service then lists no pools, because new names would start new

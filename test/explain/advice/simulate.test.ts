@@ -122,6 +122,12 @@ describe('a simulation', () => {
     const result = simulateScenario(node, { extraNodeUsageBytes: 1000 });
     expect(result).toMatchObject({ underPressure: true, oomLikely: true, availableBytes: 0 });
     expect(result.notes.join(' ')).toMatch(/500 B short of memory.*OOM killer.*still under pressure/);
+    expect(result.notes.at(-1)).toContain('no eviction frees the 1 KiB that you added');
+  });
+
+  test('does not blame added usage if the threshold alone keeps the pressure', () => {
+    const { notes } = simulateScenario(node, { threshold: '99%', extraPodUsageBytes: 1 });
+    expect(notes.at(-1)).toContain('leave less than the threshold');
   });
 
   test('notes if the memory freed by an eviction is unknown', () => {

@@ -62,6 +62,11 @@ it('does not call a late query failed, and does not log it', () => {
   const late = extraProblems([
     { name: 'pools', what: 'pools', cost: 'Pools are unknown.', error: noAnswerYet },
   ]);
-  expect(late).toMatchObject([{ message: 'The query for pools has no answer yet. Pools are unknown.' }]);
+  expect(late).toMatchObject([
+    {
+      message: 'The query for pools has no answer yet. Pools are unknown.',
+      remedy: expect.stringMatching(/^wait for it/),
+    },
+  ]);
   expect(logged(late)).toEqual([[]]);
 });

@@ -14,12 +14,16 @@ const lowered: Row = {
 const other: Row = { cluster: 'b', requestBytes: 1024 * Mi, peakBytes: 900 * Mi };
 
 test.each<[string, Row, string]>([
-  ['keeps its request', other, 'need, 1024Mi.'],
-  ['is over its request without a recommendation', { ...other, peakBytes: 1900 * Mi }, 'need.'],
-  ['has no request and no recommendation', { ...other, requestBytes: 0 }, 'need.'],
-  ['has no known usage', { ...other, peakBytes: null }, 'need.'],
-  ['is quieter than a third one without a row', { ...lowered, cluster: 'b', busierCluster: 'c' }, 'need.'],
+  ['keeps its request', other, 'requests, 1024Mi.'],
+  ['is over its request without a recommendation', { ...other, peakBytes: 1900 * Mi }, 'requests.'],
+  ['has no request and no recommendation', { ...other, requestBytes: 0 }, 'requests.'],
+  ['has no known usage', { ...other, peakBytes: null }, 'requests.'],
+  [
+    'is quieter than a third one without a row',
+    { ...lowered, cluster: 'b', busierCluster: 'c' },
+    'requests.',
+  ],
 ])('the amount for a shared manifest, if the other cluster %s', (_, row, end) => {
   const [, consequence] = clustersLead('shop/api', [lowered, row]);
-  expect(consequence.split('must cover the highest ')[1]).toBe(end);
+  expect(consequence.split('must get the highest of their ')[1]).toBe(end);
 });

@@ -7,7 +7,6 @@ import { clientFor } from '../../base/prometheus/settings.ts';
 import { startWireServer } from '../../base/prometheus/wire-server.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { startApi } from '../../show/service/api/api-server.ts';
-import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 
 const keys = {
@@ -21,10 +20,10 @@ const keys = {
 const scope: QueryScope = { labels: { ksm: keys, cadvisor: keys, scheduler: keys }, matchers: undefined };
 const MIB = 2 ** 20;
 
-/** The time of the samples below. */
-const nowMs = fixedMoment();
+/** The time of the samples below, and of the snapshots. It is long ago, as if Prometheus had stalled since. */
+const nowMs = snapshotOf([]).evaluatedAtMs;
 const readerFor = (url: string, timeoutMs = 5_000) =>
-  createPodDetailReader({ client: clientFor(url), scope, clock: () => nowMs, timeoutMs });
+  createPodDetailReader({ client: clientFor(url), scope, timeoutMs });
 
 const api = podOf({
   name: 'api',
@@ -155,12 +154,12 @@ describe('a cached answer', () => {
   test('is used for the same pod, and shared by simultaneous requests', async () => {
     const server = await answering();
     const read = readerFor(server.url);
-    const [first, second] = await Promise.all([read(api), read(api)]);
+    const [first, second] = await Promise.all([read(api, nowMs), read(api, nowMs)]);
     const asked = server.requests.length;
     expect(first).toBe(second);
-    expect(await read(api)).toBe(first);
+    expect(await read(api, nowMs)).toBe(first);
     expect(server.requests).toHaveLength(asked);
-    await read(podOf({ name: 'api', uid: 'uid-next' }));
+    await read(podOf({ name: 'api', uid: 'uid-next' }), nowMs);
     expect(server.requests).toHaveLength(2 * asked);
   });
 });
@@ -187,7 +186,7 @@ describe('a backend that fails', () => {
   test('that hangs is canceled after a timeout', async () => {
     const hanging = await startWireServer(() => undefined);
     const read = readerFor(hanging.url, 100);
-    expect(await read(api)).toEqual({
+    expect(await read(api, nowMs)).toEqual({
       unavailable: 'Its containers are not shown: Prometheus did not answer within 0.1 s.',
     });
   });
@@ -195,7 +194,7 @@ describe('a backend that fails', () => {
   test('only in optional queries hides only their data', async () => {
     const partly = await answering('last_terminated');
     const read = readerFor(partly.url);
-    expect(await read(api)).toMatchObject({
+    expect(await read(api, nowMs)).toMatchObject({
       gaps: expect.arrayContaining([
         'The query for last terminated failed. The last termination reason of containers is missing.',
       ]),
@@ -207,7 +206,7 @@ describe('the queries', () => {
   test('contain names as values, never as PromQL', async () => {
     const server = await answering();
     const read = readerFor(server.url);
-    await read(podOf({ name: 'a"} or up{b="\\', uid: undefined }));
+    await read(podOf({ name: 'a"} or up{b="\\', uid: undefined }), nowMs);
     for (const { form } of server.requests) {
       const query = form.get('query') ?? '';
       if (/^count|kube_resourcequota|kube_limitrange/.test(query)) continue;

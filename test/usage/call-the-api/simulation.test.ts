@@ -179,6 +179,6 @@ describe('POST /api/v1/simulations', () => {
         body: gzipSync(body),
       });
     expect((await post(JSON.stringify({ node: seedNode.node.name }))).status).toBe(200);
-    expect((await post(' '.repeat(50_000_000))).status).toBe(413);
+    expect(await post(' '.repeat(50_000_000))).toMatchObject({ status: 413, body: { title: 'Too large' } });
   });
 });

@@ -58,13 +58,13 @@ describe('commands', () => {
   it('the clusters side by side have the amount for a shared manifest', async () => {
     const { text } = await run('regions', 'shop/api');
     const [, highest] = /prod-eu .*? Lower to (\d+Mi)/.exec(text) ?? [];
-    expect(text).toContain(`must cover the highest need, ${highest}.`);
+    expect(text).toContain(`must get the highest of their requests, ${highest}.`);
   });
 
   it('they have no such amount if the selector leaves out a busier cluster', async () => {
     const flags = flagsFor('fleet="three",cluster=~"prod-eu|prod-us"');
     const { stdout } = await session.run('shop/api', `--prometheus.url=${store.url}`, ...flags);
-    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('must cover the highest need.');
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('must get the highest of their requests.');
   });
 
   it('only the cut of the quieter cluster names the other', async () => {
@@ -152,5 +152,11 @@ describe('the service', () => {
       .waitFor();
     await page.getByRole('table').getByText(reviewed).waitFor({ state: 'attached' });
     expect((await service.get('/api/v1/workloads?format=patch')).body).not.toContain('kind: Deployment');
+    const { pods } = await service.json<{ pods: { pod: string }[] }>('/api/v1/pods?cluster=prod-us');
+    await page.goto(`${service.url}/#/pods/shop/${pods[0]?.pod}?cluster=prod-us`);
+    await page
+      .getByText(/The review of its workload says/)
+      .getByText(reviewed)
+      .waitFor();
   });
 });

@@ -29,6 +29,8 @@ test.each([
   [['--extra-pod-usage', '-100Gi'], 'The pods of ip-10-0-1-8 can use at most'],
   [['--pod', 'prod/api-7d9f,request=500Gi'], 'cannot run on ip-10-0-1-8'],
   [['--pod', 'prod/api-7d9f,usage=999Ti'], "A pod's usage cannot exceed"],
+  [['900Ti'], 'The added usage cannot exceed'],
+  [['--extra-node-usage', '900Ti'], 'The added usage cannot exceed'],
   [['--threshold', '500Gi'], 'The threshold cannot exceed'],
 ])('%j gets a message instead of a result', async (words, message) => {
   const { stdout, stderr } = await session.run('simulate', ...words, ...files);
@@ -38,6 +40,27 @@ test.each([
 test('less usage is a negative amount', async () => {
   const run = await session.run('simulate', '--extra-pod-usage', '-1Gi', ...files, '-o', 'yaml');
   expect(run.stdout).toContain('evictions: []');
+});
+
+test('a request above the limit gets a note, also if the usage stays', async () => {
+  const containers = [{ name: 'c', resources: { limits: { memory: '512Mi' } } }];
+  const limited = clusterFiles(
+    session,
+    [{ namespace: 'a', name: 'web', node: 'n1', containers, stats: using(1) }],
+    { nodeStats: { memory: { availableBytes: 2 ** 31, workingSetBytes: 2 ** 30 } } },
+  );
+  const noteFor = async (request: string) => {
+    const { stdout } = await session.run(
+      'simulate',
+      '--pod',
+      `a/web,request=${request}`,
+      ...limited,
+      '-o',
+      'json',
+    );
+    return stdout.includes('Kubernetes refuses a request above the limit, which is 512 MiB for a/web.');
+  };
+  expect([await noteFor('512Mi'), await noteFor('513Mi')]).toEqual([false, true]);
 });
 
 test('a change of a pod selects its node', async () => {

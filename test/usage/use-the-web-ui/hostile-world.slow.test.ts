@@ -143,6 +143,19 @@ describe('the page', () => {
     expect(await page.getByRole('alert').count()).toBe(0);
   });
 
+  it('gives the age of the samples if the store has stalled', async () => {
+    const server = await servePage(() => snapshotOf([nodeOf({ pods: [podOf({ name: 'a' })] })]));
+    onTestFinished(() => server.close());
+    const status = await (await fetch(`${server.url}/api/v1/status`)).json();
+    const { page } = await openPage(browser, 'about:blank');
+    const data = { ...status.data, ageSeconds: 480, storeLagSeconds: 720 };
+    await page.route('**/status', (route) => route.fulfill({ json: { ...status, stale: true, data } }));
+    onTestFinished(() => page.unrouteAll());
+    await page.goto(`${server.url}/#/nodes`);
+    await page.getByText('There has been no new data for 12 min.').waitFor();
+    expect(await page.locator('.freshness').textContent()).toBe('Data 12 min old');
+  });
+
   it('waits for the first data, and shows it', async () => {
     let snapshot: Snapshot | undefined;
     const server = await servePage(() => snapshot);

@@ -40,7 +40,7 @@ test('peaks and recommendations are unknown everywhere until the history has bee
   // The core is published before the pools are judged.
   await expect
     .poll(async () => (await service.get('/api/v1/pools')).body)
-    .toContain('evictrank has no history of the nodes');
+    .toContain('The history of pools is still loading');
 
   const browser = await startBrowser();
   onTestFinished(() => browser.close());

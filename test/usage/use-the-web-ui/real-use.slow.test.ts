@@ -230,6 +230,10 @@ describe("a workload's page", () => {
     expect(await page.locator('.headline').textContent()).toContain(
       `from 512Mi to ${amount}Mi. With the 160Mi of its overhead, the pod then requests ${Number(amount) + 160}Mi`,
     );
+    const patches = await fetch(`${service.url}/api/v1/workloads?format=patch&namespace=sandbox`);
+    expect((await patches.text()).replaceAll(/\s+(# )?/g, ' ')).toContain(
+      `to ${Number(amount) + 160}Mi. That includes the pod's overhead of 160Mi.`,
+    );
   });
 });
 

@@ -3,6 +3,7 @@
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import type { PodSpec } from '../../../base/kubelet/pod-spec.ts';
 import { memoryLimit } from '../../../base/kubelet/request.ts';
+import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { FoundPod, RankedNode } from '../../../rank/ranking/ranked-node.ts';
 import { isDanger, verdictsByCondition } from '../../../rank/ranking/worst-signal.ts';
 import { causeName } from '../threats/threat-names.ts';
@@ -24,15 +25,15 @@ export interface LimitedScenario {
   readonly notes: readonly string[];
 }
 
-/** The pods whose usage the scenario raises. Only their limits matter. */
+/** The pods whose usage or request the scenario raises. Only their limits matter. */
 export function growingPods({ pods = [] }: Scenario, nodes: readonly RankedNode[]): [PodChange, FoundPod][] {
   return pods.flatMap((change) => {
-    const { namespace, pod: name, usageBytes = 0 } = change;
+    const { namespace, pod: name, usageBytes = 0, requestBytes = 0 } = change;
+    const isRaised = (pod: Pod): boolean =>
+      usageBytes > (pod.usageBytes ?? 0) || requestBytes > (pod.requestBytes ?? 0);
     return nodes.flatMap((node) =>
       node.pods
-        .filter(
-          ({ pod }) => pod.name === name && pod.namespace === namespace && usageBytes > (pod.usageBytes ?? 0),
-        )
+        .filter(({ pod }) => pod.name === name && pod.namespace === namespace && isRaised(pod))
         .map((ranked): [PodChange, FoundPod] => [change, { node, ranked }]),
     );
   });
@@ -53,17 +54,19 @@ export function withinLimits(
     if (!specs.has(change)) return change;
     const spec = specs.get(change);
     if (spec === undefined) {
-      notes.push(`The memory limit of ${namespace}/${pod} is unknown, so it is assumed to have none.`);
+      if (usageBytes > 0)
+        notes.push(`The memory limit of ${namespace}/${pod} is unknown, so it is assumed to have none.`);
       return change;
     }
     const limitBytes = memoryLimit(spec);
-    if (!limitBytes || usageBytes <= limitBytes) return change;
+    if (!limitBytes) return change;
     if (requestBytes > limitBytes) {
       notes.push(
-        `This request of ${namespace}/${pod} needs a higher limit than ${readableBytes(limitBytes)}, so its limit is ignored.`,
+        `Kubernetes refuses a request above the limit, which is ${readableBytes(limitBytes)} for ${namespace}/${pod}. It is simulated as if you raised that too.`,
       );
       return change;
     }
+    if (usageBytes <= limitBytes) return change;
     atLimit.push({ namespace, pod, limitBytes });
     return { ...change, usageBytes: limitBytes };
   }

@@ -207,7 +207,7 @@ export function simulateScenario(node: SimulatedNode, scenario: Scenario): Simul
     thresholdBytes,
     underPressure,
     oomLikely: missingMemory(run) > 0,
-    notes: [...notesOn(run), ...softNotes(node, availableAt(run, headroomBytes), headroomBytes)],
+    notes: [...notesOn(run, scenario), ...softNotes(node, availableAt(run, headroomBytes), headroomBytes)],
   };
 }
 
@@ -252,7 +252,17 @@ export function missingMemory({ nearest, thresholdBytes }: SimulatedRun): number
   return -(nearest.bytes + thresholdBytes);
 }
 
-function notesOn(run: SimulatedRun): string[] {
+/** Added usage belongs to no pod, so it outlasts all evictions. */
+function lastingPressure({ headroomBytes }: SimulatedRun, scenario: Scenario): string {
+  const addedBytes = (scenario.extraPodUsageBytes ?? 0) + (scenario.extraNodeUsageBytes ?? 0);
+  const cause =
+    headroomBytes + addedBytes >= 0
+      ? `no eviction frees the ${readableBytes(addedBytes)} that you added`
+      : 'system services and the pods that are never evicted leave less than the threshold';
+  return `All evictable pods are gone, but the node is still under pressure: ${cause}.`;
+}
+
+function notesOn(run: SimulatedRun, scenario: Scenario): string[] {
   const { nearest, unplaced, evictions, underPressure } = run;
   const missingBytes = missingMemory(run);
   const whose = nearest.signal === 'memory.available' ? 'The node would be' : 'The pods together would be';
@@ -280,7 +290,6 @@ function notesOn(run: SimulatedRun): string[] {
       `The memory request of ${count(unplaced.length, 'pod')} ${are} unknown, so ${they} may be evicted at any time.`,
     nearest.isUpperBound &&
       'Only the memory of the pods is known, not that of the whole node, so evictions may begin earlier.',
-    underPressure &&
-      'All evictable pods are gone, but the node is still under pressure: system services and the pods that are never evicted use too much memory.',
+    underPressure && lastingPressure(run, scenario),
   );
 }

@@ -310,7 +310,7 @@ export interface ClusterCapacity extends Capacity {
   readonly cluster?: string;
   /** The pool that limits `spareNodes`. */
   readonly tightestPool?: string | undefined;
-  /** The error of the query that left the busiest time unknown. */
+  /** Why the busiest time is unknown, if a query has failed or not ended. */
   readonly historyFailure?: string | undefined;
   readonly fullNodes?: readonly FullNode[];
   /** How many nodes seem to run pods that are not listed, if any does. */

@@ -15,7 +15,10 @@ export function extraProblems(states: readonly ExtraState[]): InputProblem[] {
     return problem('input_failed', {
       subject,
       message,
-      remedy: 'see the error of the backend; the query is retried',
+      remedy:
+        error === noAnswerYet
+          ? 'wait for it; if that takes minutes, check the load of the backend'
+          : 'see the error of the backend; the query is retried',
     });
   });
 }

@@ -138,7 +138,7 @@ export function clustersLead(
   rows: readonly LeadFigures[],
 ): readonly [verdict: string, consequence: string] {
   const start = `${name} is in ${new Set(rows.map(({ cluster }) => cluster)).size} clusters`;
-  const consequence = `Each step is for its own cluster. A manifest that they share must cover the highest need${highestNeedText(rows)}.`;
+  const consequence = `Each step is for its own cluster. A manifest that they share must get the highest of their requests${highestNeedText(rows)}.`;
   if (rows.some(({ peakBytes }) => typeof peakBytes !== 'number')) return [start, consequence];
   const [highest] = sortBy(rows, ({ peakBytes }) => peakBytes ?? 0, { isDescending: true });
   return [`${start}, and peaked highest in ${highest?.cluster || 'the one without a name'}`, consequence];

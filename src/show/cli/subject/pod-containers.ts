@@ -18,7 +18,8 @@ export async function detailOf(
   { source, loaded, context }: { source: Source; loaded: Loaded; context: CommandContext },
 ): Promise<PodDetailOutcome> {
   if (source.kind === 'prometheus') {
-    const window = { clock: context.clock, windowMs: loaded.snapshot.windowSeconds * 1000 };
+    const { evaluatedAtMs: timeMs, windowSeconds } = loaded.snapshot;
+    const window = { timeMs, windowMs: windowSeconds * 1000 };
     return withBackend(source, context, (backend) =>
       source.present === undefined
         ? askForPodDetail(ranked.pod, { ...backend, ...window })

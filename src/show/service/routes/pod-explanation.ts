@@ -17,9 +17,8 @@ export const getPod = operation({
   async answerTo({ at, ...given }, deps) {
     const snapshot = await snapshotAt(deps, at, given);
     const found = findPod(snapshot, given);
-    const atMs = at === undefined ? undefined : snapshot.evaluatedAtMs;
     const explained = explainedPod(snapshot, found, {
-      detail: await deps.readPodDetail?.(found.ranked.pod, atMs),
+      detail: await deps.readPodDetail?.(found.ranked.pod, snapshot.evaluatedAtMs),
     });
     const { summary } = workloadOfPod(found.ranked, snapshot);
     const verdict = podVerdict(found, summary, snapshot, wasLastKilled(explained));

@@ -107,7 +107,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     );
     return await patchesOf({ ...chosen, workloads, matching: workloads }, snapshot, backend);
   }
-  const week = await readReportFacts(snapshot, backend);
+  const week = await readReportFacts(withoutPartialPools(snapshot), backend);
   if (week.failures.length > 0 && (week.evictions === undefined || week.capacity.length === 0))
     throw incomplete(week.failures.join(' '));
   const report = {
@@ -120,6 +120,12 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
   // Imported on demand, because most instances never render a report.
   const { reviewHtml } = await import('../../report/html.tsx');
   return reviewHtml(report, snapshot.evaluatedAtMs);
+}
+
+/** While the service lacks the history of its pools, the report reads them itself. */
+function withoutPartialPools(snapshot: Snapshot): Snapshot {
+  const { capacity, ...rest } = snapshot;
+  return capacity?.some(({ busiest, historyFailure }) => !busiest && historyFailure) ? rest : snapshot;
 }
 
 /** The report of one cluster reviews no other, so the service's plan says which are busier. */

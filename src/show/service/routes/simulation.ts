@@ -23,9 +23,8 @@ export const simulate = operation({
     const ranked = findNode(snapshot, node, cluster);
     const impossible = whyImpossible(scenario, [ranked]);
     if (impossible) throw badFields('body', [impossible]);
-    const atMs = snapshot.isPast ? snapshot.evaluatedAtMs : undefined;
     const limited = await limitScenario(scenario, [ranked], (found) =>
-      deps.readPodDetail?.(found.ranked.pod, atMs),
+      deps.readPodDetail?.(found.ranked.pod, snapshot.evaluatedAtMs),
     );
     try {
       return { ...clusterField(ranked.node.cluster), ...simulateWithinLimits(ranked, limited) };

@@ -60,6 +60,8 @@ export function problemOf(error: unknown, path: string, logger: Logger): HttpPro
     return new HttpProblem(503, 'Service unavailable', describeError(error));
   // Errors of the body parser and of the router have a status, and tell whether their message may be shown.
   const { status = 500, expose, message } = error as { status?: number; expose?: boolean; message: string };
+  if (status === 413)
+    return new HttpProblem(413, 'Too large', 'the text is too long: send only the part that matters');
   if (status >= 400 && status < 500) {
     return new HttpProblem(status, 'Bad request', expose ? message : 'the request could not be read');
   }

@@ -247,8 +247,9 @@ function KillOrder({ node, scope }: Pick<LeadProps, 'node' | 'scope'>) {
   return (
     <Card title="Kill order">
       <p class="minor">
-        The kernel kills the largest process first, less its request, and Guaranteed pods last. Group and
-        memory rank apply only once the kubelet has a memory threshold.
+        The kernel kills the largest process first, less its request, and Guaranteed pods last. It doesn't
+        count the page cache, which is part of a pod's use here. Group and memory rank apply only once the
+        kubelet has a memory threshold.
       </p>
       <Table
         label="Kill order"

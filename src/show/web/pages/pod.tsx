@@ -182,6 +182,7 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
         <p>
           {needsPriority ? 'For ordinary days, the review' : 'The review'} of its workload says:{' '}
           <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
+          {!advice.answers && advice.note && ` ${advice.note}`}
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (

@@ -1,7 +1,6 @@
 /** The search box at the top. It finds any node, workload or pod, and links to the history for those that no longer exist. */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { count } from '../../../base/foundation/words.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { Match, MatchList } from '../../answers/search.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
@@ -54,8 +53,8 @@ function useChoices(text: string, cluster: string | null): readonly Choice[] {
       address: viewAddress('overview', { cluster: name }),
     })),
     ...(data?.matches ?? []).map(choiceOf),
-    ...(data?.truncated ?? []).map(({ type, total }) => ({
-      text: `All ${count(total, type)}`,
+    ...(data?.truncated ?? []).map(({ type }) => ({
+      text: `All matching ${type}s`,
       type: '',
       address: formatAddress([`${type}s`], { search: text, cluster }),
     })),

@@ -30,6 +30,7 @@ export const decidedBy = z.enum(['no_stats', 'exceeds_request', 'priority', 'ove
 export const memorySignal = z.enum(['memory.available', 'allocatableMemory.available']);
 export const cluster = z.string().optional().describe('Only if a cluster label is configured.');
 export const workload = z.object({ kind: z.string(), name: z.string() });
+export const podName = z.object({ namespace: z.string(), pod: z.string() });
 export const time = z.iso.datetime();
 export const bytes = z.number();
 /** Absent numbers are null, never 0. */
@@ -63,7 +64,7 @@ export const kernelRank = z
   );
 
 export const firstKilled = z
-  .array(z.object({ namespace: z.string(), pod: z.string() }))
+  .array(podName)
   .describe(
     'The pod that the kernel kills first, or both candidates if shared memory decides. Empty if that is unknown, or if the node has a memory threshold.',
   );

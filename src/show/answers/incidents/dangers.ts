@@ -19,6 +19,7 @@ import {
   answerSchemas,
   cluster,
   clusterField,
+  podName,
   rankShape,
   time,
   type Unwritten,
@@ -26,7 +27,6 @@ import {
 } from '../schema.ts';
 import { actions } from '../signals/memory-order.ts';
 
-const podName = z.object({ namespace: z.string(), pod: z.string() });
 const maxPods = 10;
 
 const dangerRow = z

@@ -10,6 +10,7 @@ import {
   decidedBy,
   group,
   name,
+  podName,
   requestSchemas,
   sentences,
   type Unwritten,
@@ -27,7 +28,6 @@ export const evictionMessageRequest = z
   .describe('The message, description or events of a pod, or the log of a kubelet.')
   .register(requestSchemas, { id: 'EvictionMessageRequest' });
 
-const podName = z.object({ namespace: z.string(), pod: z.string() });
 const adviceFields = {
   pod: z.string().nullable().describe('NAME or NAMESPACE/NAME, if the text shows it.'),
   summary: z.string(),

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { isSignalNearEviction } from '../../../rank/ranking/near-eviction.ts';
 import { firstAtPeaks } from '../../../rank/ranking/node-days.ts';
 import type { RankedNode } from '../../../rank/ranking/ranked-node.ts';
-import { bytes, type Unwritten } from '../schema.ts';
+import { bytes, podName, type Unwritten } from '../schema.ts';
 
 export const outlookFields = {
   nearEviction: z
@@ -29,8 +29,7 @@ export const outlookFields = {
     })
     .nullable()
     .describe('The days of the window; null if they are unknown or were not read.'),
-  firstAtPeaks: z
-    .object({ namespace: z.string(), pod: z.string() })
+  firstAtPeaks: podName
     .nullable()
     .describe('Evicted first if every pod is at its peak of the window. Null without history.'),
 };

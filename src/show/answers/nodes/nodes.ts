@@ -31,6 +31,7 @@ import {
   firstKilled,
   group,
   kernelRank,
+  podName,
   qosClass,
   sentences,
   time,
@@ -112,12 +113,8 @@ export const nodeList = z
           .int()
           .nullable()
           .describe('Pods that are evicted before a pod of a lower QoS class.'),
-        firstToGo: z
-          .object({ namespace: z.string(), pod: z.string() })
-          .nullable()
-          .describe('Evicted first for memory.'),
-        mayGoFirst: z
-          .object({ namespace: z.string(), pod: z.string() })
+        firstToGo: podName.nullable().describe('Evicted first for memory.'),
+        mayGoFirst: podName
           .optional()
           .describe('Instead of firstToGo, if either this pod or one of unknown priority is evicted first.'),
       }),

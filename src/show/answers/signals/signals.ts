@@ -16,12 +16,12 @@ import {
   type SignalRow,
 } from '../../../rank/ranking/signal-row.ts';
 import { urgencyOf, worstSignal } from '../../../rank/ranking/worst-signal.ts';
-import { answerSchemas, type Unwritten } from '../schema.ts';
+import { answerSchemas, podName, type Unwritten } from '../schema.ts';
 import { byHeadroom } from './memory-order.ts';
 
 const rowSignals = ['memory.available', ...DISK_AND_PID_SIGNALS] as const;
 export const rowSignal = z.enum(rowSignals);
-const nextPod = z.object({ namespace: z.string(), pod: z.string() }).nullable();
+const nextPod = podName.nullable();
 const amount = z.number().nullable();
 
 export const nodeSignal = z

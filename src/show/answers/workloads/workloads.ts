@@ -271,9 +271,7 @@ const reviews = new WeakMap<Snapshot, ReviewedSnapshot>();
 
 /** Computed once per snapshot, on the first request. */
 function reviewOf(snapshot: Snapshot): ReviewedSnapshot {
-  const known = reviews.get(snapshot) ?? reviewSnapshot(snapshot);
-  reviews.set(snapshot, known);
-  return known;
+  return reviews.getOrInsertComputed(snapshot, reviewSnapshot);
 }
 
 function reviewSnapshot(snapshot: Snapshot) {

@@ -12,7 +12,6 @@ import { nearingLimitAlert } from '../../alerts/container-alerts.ts';
 import { type FiredAlert, replayedAlertName } from '../../alerts/replay.ts';
 import { replayLimitAlert } from '../../alerts/replay-limits.ts';
 import { sinceOf } from '../../answers/incidents/past.ts';
-import { clusterField } from '../../answers/schema.ts';
 import type { CommandContext } from '../options/command-context.ts';
 import { addPrometheusOptions, type SettingOptions } from '../options/source-options.ts';
 import { prometheusSource } from '../reading/choose-source.ts';
@@ -20,7 +19,7 @@ import { withBackend } from '../reading/prometheus-source.ts';
 import { dataFormats, type OutputOptions, outputOption, print } from '../terminal/output.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
 import { evictionColumns } from '../views/evictions.ts';
-import { limitAlertDocument, limitAlertLines } from '../views/limit-alerts.ts';
+import { alertDocument, limitAlertLines } from '../views/limit-alerts.ts';
 import { sizingDocument, sizingLines } from '../views/sizing-backtest.ts';
 
 interface BacktestOptions extends SettingOptions, OutputOptions {
@@ -79,14 +78,9 @@ export function define(command: Command, context: CommandContext): void {
         ].join('\n'),
       ...dataFormats({
         ...result,
-        falseAlerts: falseAlerts.map(({ node, cluster, fromMs, untilMs }) => ({
-          ...clusterField(cluster),
-          node,
-          from: new Date(fromMs).toISOString(),
-          until: new Date(untilMs).toISOString(),
-        })),
+        falseAlerts: falseAlerts.map(alertDocument),
         sizing: sizingDocument(sizing),
-        limitAlerts: limitAlerts.map(limitAlertDocument),
+        limitAlerts: limitAlerts.map(alertDocument),
       }),
     });
   });

@@ -1,6 +1,7 @@
 import { formatDuration, formatMoment } from '../../../base/foundation/time.ts';
 import { count } from '../../../base/foundation/words.ts';
 import { nearingLimitAlert } from '../../alerts/container-alerts.ts';
+import type { FiredAlert } from '../../alerts/replay.ts';
 import type { LimitAlert } from '../../alerts/replay-limits.ts';
 import { clusterField } from '../../answers/schema.ts';
 import { type Column, table, wrap } from '../terminal/table.ts';
@@ -25,7 +26,8 @@ export function limitAlertLines(alerts: readonly LimitAlert[], layout: Layout): 
   return [...wrap(head, layout), ...table(columns, alerts.slice(-maxShownRows), layout), ''];
 }
 
-export function limitAlertDocument({ cluster, fromMs, untilMs, ...alert }: LimitAlert): object {
+/** For JSON and YAML. */
+export function alertDocument({ cluster, fromMs, untilMs, ...alert }: LimitAlert | FiredAlert): object {
   return {
     ...clusterField(cluster),
     ...alert,

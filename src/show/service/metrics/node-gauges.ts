@@ -23,13 +23,11 @@ interface DiskPods {
 const knownDiskPods = new WeakMap<RankedNode, DiskPods>();
 
 function diskPodsOf(ranked: RankedNode): DiskPods {
-  const known = knownDiskPods.get(ranked);
-  if (known !== undefined) return known;
-  const order = ranked.signals['nodefs.available']?.order ?? [];
-  const bySize = order.toSorted((a, b) => (b.usage ?? 0) - (a.usage ?? 0));
-  const pods = { first: order.slice(0, diskPodsPerNode), largest: bySize.slice(0, diskPodsPerNode) };
-  knownDiskPods.set(ranked, pods);
-  return pods;
+  return knownDiskPods.getOrInsertComputed(ranked, () => {
+    const order = ranked.signals['nodefs.available']?.order ?? [];
+    const bySize = order.toSorted((a, b) => (b.usage ?? 0) - (a.usage ?? 0));
+    return { first: order.slice(0, diskPodsPerNode), largest: bySize.slice(0, diskPodsPerNode) };
+  });
 }
 
 export const nodeGauges = {

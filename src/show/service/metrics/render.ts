@@ -14,6 +14,7 @@ import type { WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import { kernelOrder } from '../../../rank/ranking/kernel-order.ts';
 import { isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
 import { clustersIn, type RankedNode, type RankedPod } from '../../../rank/ranking/ranked-node.ts';
+import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { workloadStandings } from '../../../rank/ranking/workload-standings.ts';
 import {
   countdownGauges,
@@ -30,6 +31,7 @@ import { containerGauges } from './container-gauges.ts';
 import { dangerListGauges, listedDangers, subjectLabels } from './danger-list-gauges.ts';
 import { enabledGauges } from './disabled.ts';
 import { excessGauges, readinessGauges } from './excess-gauges.ts';
+import type { Gauge } from './gauge.ts';
 import { kernelGauges } from './kernel-gauges.ts';
 import { nodeGauges } from './node-gauges.ts';
 import { clusterOverviews, overviewGauges } from './overview-gauges.ts';
@@ -77,112 +79,71 @@ export function* renderSnapshot(
     within(cluster, { namespace, pod: name, node });
   const labelsOfWorkload = ({ cluster, namespace, kind, name }: WorkloadKey): Labels =>
     within(cluster, { namespace, workload_kind: kind, workload: name });
+  const labelsOfSummary = ({ summary }: { readonly summary: WorkloadSummary }): Labels =>
+    labelsOfWorkload(summary.workload);
+  const labelsOfCluster = ({ cluster }: { readonly cluster?: string | undefined }): Labels => within(cluster);
+  function render<Subject>(
+    gauges: Readonly<Record<string, Gauge<Subject>>>,
+    subjects: readonly Subject[],
+    labelsOf: (subject: Subject) => Labels,
+  ): Generator<Buffer, void> {
+    return renderGauges(enabledGauges(gauges, disabled), subjects, labelsOf, text);
+  }
+
   const dangers = withDangers(nodes);
   const listed = listedDangers(snapshot);
   const atRisk = choosePods?.(snapshot, dangers);
   const pods = nodes.flatMap((node) => node.pods).filter((pod) => isExported(pod, maxRank));
   const parts: readonly PodPart[] = atRisk ? compactPodParts(pods, atRisk) : [[podGauges, pods]];
-  for (const [gauges, some] of parts)
-    yield* renderGauges(enabledGauges(gauges, disabled), some, labelsOfPod, text);
-  yield* renderGauges(
-    enabledGauges(kernelGauges, disabled),
+  for (const [gauges, some] of parts) yield* render(gauges, some, labelsOfPod);
+  yield* render(
+    kernelGauges,
     nodes
       .filter(isEvictionOff)
       .flatMap((node) => kernelOrder(node).filter(({ rank }) => maxRank === 0 || rank <= maxRank)),
     labelsOfPod,
-    text,
   );
-  yield* renderGauges<NearMemoryLimit & Pick<RankedNode, 'node'>>(
-    enabledGauges(containerGauges, disabled),
+  yield* render<NearMemoryLimit & Pick<RankedNode, 'node'>>(
+    containerGauges,
     nodes.flatMap(({ node }) => (node.nearMemoryLimits ?? []).map((limit) => ({ ...limit, node }))),
     ({ namespace, pod, node, container }) =>
       within(node.cluster, { namespace, pod, node: node.name, container }),
-    text,
   );
-  yield* renderGauges(
-    enabledGauges(countdownGauges, disabled),
-    alertState.countdowns,
-    ({ cluster, namespace, pod, node, container }) => within(cluster, { namespace, pod, node, container }),
-    text,
+  yield* render(countdownGauges, alertState.countdowns, ({ cluster, namespace, pod, node, container }) =>
+    within(cluster, { namespace, pod, node, container }),
   );
-  yield* renderGauges(
-    enabledGauges(podDangerGauges, disabled),
+  yield* render(
+    podDangerGauges,
     exportedPodsInDanger(dangers, maxRank, atRisk && ((ranked) => atRisk.has(ranked, 'order'))),
     ({ ranked }) => labelsOfPod(ranked),
-    text,
   );
-  yield* renderGauges(
-    enabledGauges(dangerListGauges, disabled),
-    listed,
-    ({ danger }) => within(danger.cluster, subjectLabels(danger)),
-    text,
+  yield* render(dangerListGauges, listed, ({ danger }) => within(danger.cluster, subjectLabels(danger)));
+  yield* render(nodeDangerGauges, dangers, ({ ranked: { node } }) =>
+    within(node.cluster, { node: node.name }),
   );
-  yield* renderGauges(
-    enabledGauges(nodeDangerGauges, disabled),
-    dangers,
-    ({ ranked: { node } }) => within(node.cluster, { node: node.name }),
-    text,
+  yield* render(atRisk ? compactNodeGauges(atRisk) : nodeGauges, nodes, ({ node: { cluster, name } }) =>
+    within(cluster, { node: name }),
   );
-  yield* renderGauges(
-    enabledGauges(atRisk ? compactNodeGauges(atRisk) : nodeGauges, disabled),
-    nodes,
-    ({ node: { cluster, name } }) => within(cluster, { node: name }),
-    text,
+  yield* render(waitGauges, alertState.nodes, ({ cluster, node }) => within(cluster, { node }));
+  yield* render(evictionGauges, alertState.evictions, ({ cluster, node }) => within(cluster, { node }));
+  yield* render(workloadGaugesFor(snapshot.windowSeconds), snapshot.workloads, ({ workload }) =>
+    labelsOfWorkload(workload),
   );
-  yield* renderGauges(
-    enabledGauges(waitGauges, disabled),
-    alertState.nodes,
-    ({ cluster, node }) => within(cluster, { node }),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(evictionGauges, disabled),
-    alertState.evictions,
-    ({ cluster, node }) => within(cluster, { node }),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(workloadGaugesFor(snapshot.windowSeconds), disabled),
-    snapshot.workloads,
-    ({ workload }) => labelsOfWorkload(workload),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(standingGauges, disabled),
-    workloadStandings(snapshot),
-    ({ workload }) => labelsOfWorkload(workload),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(planGauges, disabled),
-    plannedWorkloads(snapshot),
-    ({ summary }) => labelsOfWorkload(summary.workload),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(savingGauges, disabled),
-    savingWorkloads(snapshot),
-    ({ summary }) => labelsOfWorkload(summary.workload),
-    text,
-  );
+  yield* render(standingGauges, workloadStandings(snapshot), ({ workload }) => labelsOfWorkload(workload));
+  yield* render(planGauges, plannedWorkloads(snapshot), labelsOfSummary);
+  yield* render(savingGauges, savingWorkloads(snapshot), labelsOfSummary);
   const killed = endDangers({ ...snapshot, recentEnds: alertState.kills });
-  yield* renderGauges(
-    enabledGauges(workloadTeamGauges, disabled),
+  yield* render(
+    workloadTeamGauges,
     workloadTeams(
       snapshot,
       killed.flatMap(({ workload }) => workload ?? []),
     ),
     ({ subject }) => labelsOfWorkload(subject),
-    text,
   );
-  yield* renderGauges(
-    enabledGauges(podTeamGauges, disabled),
-    podTeams(snapshot),
-    ({ subject }) => labelsOfPod({ pod: subject }),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(killGauges, disabled),
+  yield* render(podTeamGauges, podTeams(snapshot), ({ subject }) => labelsOfPod({ pod: subject }));
+  yield* render(
+    killGauges,
     killed.map((danger) => {
       const last = danger.ends[0] as PodEnd;
       const sizing = sizingOfKill(last, snapshot);
@@ -190,70 +151,43 @@ export function* renderSnapshot(
       return { danger, step: stepFor(danger, snapshot), fix };
     }),
     ({ danger }) => labelsOfWorkload(danger.workload as WorkloadKey),
-    text,
   );
-  yield* renderGauges(
-    enabledGauges(killCounters, disabled),
-    alertState.killCounts.counts,
-    ({ workload }) => labelsOfWorkload(workload),
-    text,
-  );
+  yield* render(killCounters, alertState.killCounts.counts, ({ workload }) => labelsOfWorkload(workload));
   const judged = judgedWorkloads(snapshot);
-  yield* renderGauges<JudgedWorkload>(
-    enabledGauges(workloadSumGauges, disabled),
+  yield* render<JudgedWorkload>(
+    workloadSumGauges,
     // A family of runs has no replicas and is left out, because its pods are already in the sums of its runs.
     judged.filter(({ summary }) => summary.replicas > 0),
-    ({ summary }) => labelsOfWorkload(summary.workload),
-    text,
+    labelsOfSummary,
   );
-  yield* renderGauges(
-    enabledGauges(excessGauges, disabled),
-    judged,
-    ({ summary }) => labelsOfWorkload(summary.workload),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(overviewGauges, disabled),
+  yield* render(excessGauges, judged, labelsOfSummary);
+  yield* render(
+    overviewGauges,
     clusterOverviews(
       snapshot,
       listed.map(({ danger }) => danger),
     ),
-    ({ cluster }) => within(cluster),
-    text,
+    labelsOfCluster,
   );
-  yield* renderGauges(
-    enabledGauges({ ...clusterSumGauges, ...(atRisk && compactClusterGauges) }, disabled),
+  yield* render(
+    { ...clusterSumGauges, ...(atRisk && compactClusterGauges) },
     [...Map.groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
     ([first]) => within(first?.node.cluster),
-    text,
   );
-  yield* renderGauges(
-    enabledGauges(capacityGauges, disabled),
-    snapshot.capacity ?? [],
-    ({ cluster }) => within(cluster),
-    text,
+  yield* render(capacityGauges, snapshot.capacity ?? [], labelsOfCluster);
+  yield* render(namespaceGauges, namespaceFits(snapshot), ({ cluster, namespace }) =>
+    within(cluster, { namespace }),
   );
-  yield* renderGauges(
-    enabledGauges(namespaceGauges, disabled),
-    namespaceFits(snapshot),
-    ({ cluster, namespace }) => within(cluster, { namespace }),
-    text,
-  );
-  yield* renderGauges(
-    enabledGauges(readinessGauges, disabled),
+  yield* render(
+    readinessGauges,
     clustersIn(nodes).map((cluster) => ({ cluster, snapshot })),
-    ({ cluster }) => within(cluster),
-    text,
+    labelsOfCluster,
   );
-  if (!atRisk) yield* renderGauges(enabledGauges(totalGauges, disabled), [snapshot], () => ({}), text);
-  yield* renderGauges(
-    enabledGauges(progressGauges, disabled),
-    [...new Set(nodes.map(({ node }) => node.cluster))].map((cluster) => ({
-      cluster,
-      known: alertState.known,
-    })),
-    ({ cluster }) => within(cluster),
-    text,
+  if (!atRisk) yield* render(totalGauges, [snapshot], () => ({}));
+  yield* render(
+    progressGauges,
+    clustersIn(nodes).map((cluster) => ({ cluster, known: alertState.known })),
+    labelsOfCluster,
   );
 }
 

@@ -7,8 +7,8 @@ import { ownerKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { FoundPod, RankedNode } from '../../rank/ranking/ranked-node.ts';
 import { judgePods } from '../advice/threats/judge-pod.ts';
 import {
-  distanceText,
   type LimitDanger,
+  limitDistanceText,
   nearestLimitDanger,
   resizeText,
 } from '../advice/threats/near-limit.ts';
@@ -66,7 +66,7 @@ function memoryWords({ ranked: { pod } }: FoundPod, near: LimitDanger): Words {
     : '';
   const user = near.isPodLimit ? `The pod, mostly container ${container},` : `Container ${container}`;
   return {
-    ...having(`${distanceText(near)} left until an OOM kill`),
+    ...having(`${limitDistanceText(near)} left until an OOM kill`),
     cause: {
       type: 'limit',
       name: `${secondsLeft === undefined ? 'high' : 'growing'} usage in container ${container}`,

@@ -266,9 +266,9 @@ const manyBytes = 2 ** 51;
  * Sort key of workloads, highest first: OOM-killed ones, then others in danger, both by how soon their pods are evicted;
  * then safe ones by the memory they waste.
  */
-export function dangerOf({ isInDanger, oomKills = 0, evictedAfterBytes, effect }: WorkloadReview): number {
+export function dangerOf({ isInDanger, oomKills = 0, evictedAfter, effect }: WorkloadReview): number {
   if (!isInDanger) return -(effect?.changeBytes ?? manyBytes) - manyBytes;
-  return (oomKills > 0 ? 3 : 1) * manyBytes - (evictedAfterBytes ?? manyBytes);
+  return (oomKills > 0 ? 3 : 1) * manyBytes - (evictedAfter.atLeast ?? manyBytes);
 }
 
 /** Finds the pods of a lower QoS class that the node evicts after a Guaranteed pod, because their priority is higher. */

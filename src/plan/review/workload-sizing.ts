@@ -1,4 +1,5 @@
 import { quantityToNumber } from '../../base/foundation/quantity.ts';
+import { type Distance, memoryDistance, nearestOf } from '../../base/kubelet/distance.ts';
 import type { PodSpec } from '../../base/kubelet/pod-spec.ts';
 import type { QosClass } from '../../base/kubelet/qos.ts';
 import { computeQosClass } from '../../base/kubelet/qos.ts';
@@ -93,8 +94,8 @@ export interface SizedWorkload extends SummarizedWorkload {
   /** The margin setting. `recommendation.margin` is the share that results from it. */
   readonly margin: Margin;
   readonly confidence: Recommendation['confidence'];
-  /** How much more memory the pods of a node can use, at least, before the first pod of this workload is evicted. */
-  readonly evictedAfterBytes: number | undefined;
+  /** How much more memory the pods of a node can use before the first pod of this workload is evicted. */
+  readonly evictedAfter: Distance;
   readonly effect: SizingEffect | undefined;
   readonly revisions?: RevisionNotes | undefined;
   /** Peak of each hour of the window, oldest first; NaN = no data. */
@@ -156,7 +157,6 @@ export function sizeWorkload(
           ...(recommendation.setBy === 'cap' && underCap),
         }
       : undefined;
-  const distances = pods.flatMap(({ distanceBytes }) => distanceBytes ?? []);
   const containerHours = history.containerHours?.() ?? new Map();
   const corrections =
     need &&
@@ -185,7 +185,7 @@ export function sizeWorkload(
     largeRaise: summary.isUnbounded && largeRaiseOf({ ...summary, recommendedRequestBytes, abstention }),
     margin: settings.margin,
     confidence: recommendation.confidence,
-    evictedAfterBytes: distances.length === 0 ? undefined : distances.reduce((a, b) => Math.min(a, b)),
+    evictedAfter: nearestOf(pods.map(memoryDistance)),
     effect:
       need === undefined || requestBytes === undefined
         ? undefined

@@ -1,3 +1,4 @@
+import { seal } from '../../base/foundation/sealed.ts';
 import { evictionDistances } from '../../base/kubelet/evictions.ts';
 import {
   type Headroom,
@@ -135,8 +136,8 @@ function rankedPod(
       peak?.requestRatio === undefined || highest.usageRequestRatio === undefined
         ? highest
         : { ...highest, usageRequestRatio: Math.max(peak.requestRatio, current.usageRequestRatio ?? 0) },
-    distanceBytes,
-    distanceAtMostBytes,
+    distanceBytes: seal(distanceBytes),
+    distanceAtMostBytes: seal(distanceAtMostBytes),
     timeOverRequestRatio: peak?.timeOverRequestRatio,
     observedHours: peak?.observedHours ?? 0,
   };

@@ -1,5 +1,6 @@
 /** A node with its pods in eviction order: the rows of a ranking. */
 
+import type { DistanceFields } from '../../base/kubelet/distance.ts';
 import type { Headroom } from '../../base/kubelet/headroom.ts';
 import type { ComparatorGroup } from '../../base/kubelet/place.ts';
 import type { Standing } from '../../base/kubelet/rank.ts';
@@ -23,17 +24,11 @@ export interface PodOnBasis extends Omit<Standing, 'group'> {
   readonly usageRequestRatio: number | undefined;
 }
 
-export interface RankedPod {
+/** Its distance is that with current usage. */
+export interface RankedPod extends DistanceFields {
   readonly pod: Pod;
   readonly now: PodOnBasis;
   readonly peak: PodOnBasis;
-  /**
-   * How much more memory the pods of the node can use, at least, before the kubelet evicts this one (basis now). Undefined
-   * if only an upper bound is known.
-   */
-  readonly distanceBytes: number | undefined;
-  /** The upper bound of `distanceBytes`. They differ because the page cache of evicted pods may or may not be freed with them. */
-  readonly distanceAtMostBytes: number | undefined;
   readonly timeOverRequestRatio: number | undefined;
   /** Hours of the window with memory usage of the pod. */
   readonly observedHours: number | undefined;

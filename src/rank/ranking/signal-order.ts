@@ -1,5 +1,6 @@
 /** The eviction order of a node's pods for each signal, with their distances. */
 
+import { unseal } from '../../base/foundation/sealed.ts';
 import { isCriticalPod } from '../../base/kubelet/critical.ts';
 import { measuredParts } from '../../base/kubelet/disk-usage.ts';
 import { evictionDistances } from '../../base/kubelet/evictions.ts';
@@ -27,7 +28,7 @@ export function memoryOrder(pods: readonly RankedPod[]): readonly PodInOrder[] {
     usage: pod.usageBytes,
     request: pod.requestBytes,
     freed: leastFreed({ usage: pod.usageBytes, rss: heldMemory(pod)?.leastBytes }),
-    distance: distanceBytes,
+    distance: unseal(distanceBytes) ?? undefined,
   }));
 }
 

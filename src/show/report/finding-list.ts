@@ -77,8 +77,8 @@ export const saidByRow: ReadonlySet<string> = new Set(['no_request', 'under_requ
 function isNews({ id }: Finding, { workload }: Subject, report: Report): boolean {
   if (workload === undefined || report.filters?.findings.includes(id)) return true;
   if (saidByRow.has(id)) return entryOf(workload, report) === undefined;
-  const { evictedAfterBytes = 0, smallestNodeBytes = Infinity } = workload;
-  return id !== 'guaranteed_low_priority' || evictedAfterBytes < ampleShare * smallestNodeBytes;
+  const { evictedAfter, smallestNodeBytes = Infinity } = workload;
+  return id !== 'guaranteed_low_priority' || (evictedAfter.atLeast ?? 0) < ampleShare * smallestNodeBytes;
 }
 
 /** Whether that table has all that is left to say: the flag that frees its memory. */

@@ -4,6 +4,7 @@ import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.
 import { percentText } from '../../base/foundation/percent-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { capitalized, sentences } from '../../base/foundation/words.ts';
+import { distanceText } from '../../base/kubelet/distance.ts';
 import { requestRatioText, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
 import { exceptionText, unusedExceptionText } from '../../explain/sizing/exceptions.ts';
 import { measuredPeakBytes } from '../../explain/sizing/hourly-peaks.ts';
@@ -131,7 +132,7 @@ export function columnsOf(review: ScopedReview): readonly TextColumn<WorkloadRev
       title: 'Evicted after',
       align: 'right',
       dropOrder: 4,
-      text: ({ evictedAfterBytes }) => mebibytes(evictedAfterBytes),
+      text: ({ evictedAfter }) => distanceText(evictedAfter, formatMebibytes),
     },
     { title: 'Class', dropOrder: 3, text: classText },
     { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },

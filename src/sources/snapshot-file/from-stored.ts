@@ -1,5 +1,6 @@
 /** Converts format 4 to a snapshot. What a file of an earlier release lacks is filled in here. */
 
+import { seal } from '../../base/foundation/sealed.ts';
 import { exactRank } from '../../base/kubelet/place.ts';
 import { withBounds } from '../../base/kubelet/unknown-priority.ts';
 import type { HourlyPeaks } from '../../explain/sizing/hourly-peaks.ts';
@@ -87,8 +88,8 @@ function readRankedPods(pods: readonly StoredRankedPod[]): RankedPod[] {
     pod: readPod(ranked.pod),
     now: now[i] as PodOnBasis,
     peak: peak[i] as PodOnBasis,
-    distanceBytes: ranked.distanceBytes,
-    distanceAtMostBytes: ranked.distanceAtMostBytes,
+    distanceBytes: seal(ranked.distanceBytes),
+    distanceAtMostBytes: seal(ranked.distanceAtMostBytes),
     timeOverRequestRatio: ranked.timeOverRequestRatio,
     observedHours: ranked.observedHours,
   }));

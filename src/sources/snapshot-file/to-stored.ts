@@ -1,6 +1,7 @@
 /** Converts a snapshot to format 4. */
 
 import { nullForUnknown } from '../../base/foundation/json.ts';
+import { memoryDistance } from '../../base/kubelet/distance.ts';
 import { earliest } from '../../base/kubelet/place.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import type { PodOnBasis, RankedPod } from '../../rank/ranking/ranked-node.ts';
@@ -86,8 +87,8 @@ function storedRankedPod(ranked: RankedPod): StoredRankedPod {
     pod: storedPod(ranked.pod),
     now: storedPlace(ranked.now),
     peak: storedPlace(ranked.peak),
-    distanceBytes: ranked.distanceBytes,
-    distanceAtMostBytes: ranked.distanceAtMostBytes,
+    distanceBytes: memoryDistance(ranked).atLeast,
+    distanceAtMostBytes: memoryDistance(ranked).atMost,
     timeOverRequestRatio: ranked.timeOverRequestRatio,
     observedHours: ranked.observedHours,
   };

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readableBytes } from '../../../src/base/foundation/byte-text.ts';
 import { parseQuantity } from '../../../src/base/foundation/quantity.ts';
+import { memoryDistance } from '../../../src/base/kubelet/distance.ts';
 import { leadsOrder } from '../../../src/base/kubelet/place.ts';
 import { nodeActions, podActions, whyNoRequest } from '../../../src/explain/advice/planner/actions.ts';
 import { planProtection } from '../../../src/explain/advice/planner/protection.ts';
@@ -204,7 +205,8 @@ describe('a remedy, applied to a generated cluster, has the stated effect', () =
   test('pod', () =>
     forClusters(function* (pods, snapshot) {
       for (const found of everyPod(snapshot)) {
-        const { pod, now, distanceBytes = 0 } = found.ranked;
+        const { pod, now } = found.ranked;
+        const { atLeast: distanceBytes = 0 } = memoryDistance(found.ranked);
         const action = requestAction(found, snapshot);
         expect(whyNoRequest(found, snapshot) !== undefined).toBe(now.group === 'exceeds_request' && !action);
         if (action === undefined) continue;

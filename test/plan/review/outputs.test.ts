@@ -14,11 +14,30 @@ import { findingList } from '../../../src/show/report/finding-list.ts';
 import { reviewNotes } from '../../../src/show/report/head.ts';
 import { reviewHtml } from '../../../src/show/report/html.tsx';
 import { reviewPatches } from '../../../src/show/report/patch.ts';
-import { foundIn } from '../../../src/show/report/text.ts';
+import { columnsOf, foundIn } from '../../../src/show/report/text.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { app, mi, reviewOf, settings } from './sample-review.ts';
 
 const pod = { name: 'api', requestBytes: mi(400), usageBytes: mi(90) };
+
+test('the table of workloads marks a distance that may be notably longer', () => {
+  const pods = [
+    podOf({ name: 'cache', requestBytes: 0, usageBytes: mi(1000), rssBytes: mi(100) }),
+    podOf({ ...pod, rssBytes: pod.usageBytes }),
+  ];
+  const node = nodeOf({
+    capacityBytes: mi(4096),
+    allocatableBytes: mi(4096),
+    workingSetBytes: mi(1096),
+    pods,
+  });
+  const review = reviewCapacity(snapshotOf([node]), noFacts, settings);
+  const column = columnsOf(review).find(({ title }) => title === 'Evicted after');
+  expect(Object.fromEntries(review.workloads.map((one) => [one.workload.name, column?.text(one)]))).toEqual({
+    cache: '3000Mi',
+    api: '≥ 3100Mi',
+  });
+});
 
 describe('patches', () => {
   test.each<[string, PodSpec, object]>([
@@ -212,8 +231,13 @@ describe('the order of workloads', () => {
 
 test('workloads in danger are sorted by how soon they are evicted, OOM-killed ones first, unknown last', () => {
   const [one] = reviewOf(pod, app(400)).workloads;
-  const danger = (oomKills: number, evictedAfterBytes?: number) =>
-    dangerOf({ ...(one as WorkloadReview), isInDanger: true, oomKills, evictedAfterBytes });
+  const danger = (oomKills: number, atLeast?: number) =>
+    dangerOf({
+      ...(one as WorkloadReview),
+      isInDanger: true,
+      oomKills,
+      evictedAfter: { atLeast, atMost: atLeast },
+    });
   const expected = [danger(1, 0), danger(9, mi(5)), danger(1), danger(0, 0), danger(0, mi(5)), danger(0)];
   expect(expected.toSorted((a, b) => b - a)).toEqual(expected);
   expect(new Set(expected).size).toBe(expected.length);

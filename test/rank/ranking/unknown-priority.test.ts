@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { memoryDistance } from '../../../src/base/kubelet/distance.ts';
 import { earliest, rankText } from '../../../src/base/kubelet/place.ts';
 import { explainPod } from '../../../src/explain/advice/explain/pod-explanation.ts';
 import { describeNode } from '../../../src/explain/advice/nodes/node-state.ts';
@@ -140,18 +141,15 @@ test('no value of the unknown classes contradicts a rank, a distance or a simula
       const scenario = { extraPodUsageBytes: 700 };
       const shown = nodeWith({});
       const truths = values.flatMap((a) => values.map((b) => nodeWith({ a, b })));
-      for (const { pod, now, distanceBytes = 0, distanceAtMostBytes = Infinity } of shown.pods) {
+      for (const { pod, now, ...fields } of shown.pods) {
+        const { atLeast = 0, atMost = Infinity } = memoryDistance(fields);
         if (pod.isStatic) continue;
         const real = truths.flatMap(({ pods }) => pods.filter((one) => one.pod.name === pod.name));
         const ranks = real.map((one) => Number(one.now.rank));
         const isOpen = pod.priority === undefined && new Set(ranks).size > 1;
         expect(earliest(now.rank)).toBe(isOpen ? undefined : Math.min(...ranks));
-        expect(Math.min(...real.map((one) => Number(one.distanceBytes)))).toBeGreaterThanOrEqual(
-          distanceBytes,
-        );
-        expect(Math.max(...real.map((one) => Number(one.distanceBytes)))).toBeLessThanOrEqual(
-          distanceAtMostBytes,
-        );
+        expect(Math.min(...real.map((one) => Number(one.distanceBytes)))).toBeGreaterThanOrEqual(atLeast);
+        expect(Math.max(...real.map((one) => Number(one.distanceBytes)))).toBeLessThanOrEqual(atMost);
       }
       const possible = possibleEvictions(simulateEvictions(shown, scenario)).map((one) => one.candidate.name);
       const evicted = truths.flatMap((truth) => simulateEvictions(truth, scenario).evictions);

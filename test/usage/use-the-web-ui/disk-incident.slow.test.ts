@@ -232,7 +232,9 @@ describe('the nearest danger', () => {
   const podsThatDiffer = (shown: ReadonlyMap<string, ShownDanger>) =>
     pods
       .map(({ namespace, pod, danger }) => ({ pod, danger, shown: shown.get(`${namespace}/${pod}`) }))
-      .filter(({ danger, shown }) => !agrees(shown, danger?.cause ?? '', danger?.distance ?? Number.NaN));
+      .filter(
+        ({ danger, shown }) => !agrees(shown, danger?.cause ?? '', Number(danger?.distance ?? Number.NaN)),
+      );
 
   /** A table of nodes is about their signals, and limits are listed next to it. */
   const nodesThatDiffer = (shown: ReadonlyMap<string, ShownDanger>) =>

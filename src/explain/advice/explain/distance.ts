@@ -1,4 +1,5 @@
 import { size } from '../../../base/foundation/words.ts';
+import { type Distance, memoryDistance } from '../../../base/kubelet/distance.ts';
 import { type NearestThreshold, nearestThreshold } from '../../../base/kubelet/headroom.ts';
 import { earliest, isBound } from '../../../base/kubelet/place.ts';
 import { exceptionReasons, isEvictionOff } from '../../../rank/ranking/memory-eviction.ts';
@@ -20,7 +21,7 @@ export function explainDistance(
   order: NodeOrder | undefined,
   isPast = false,
 ) {
-  const { distanceBytes: bytes, distanceAtMostBytes: atMostBytes } = ranked;
+  const { atLeast: bytes, atMost: atMostBytes } = memoryDistance(ranked);
   return { bytes, atMostBytes, sentence: sentenceOf(ranked, node, order, isPast) };
 }
 
@@ -48,17 +49,17 @@ function sentenceOf(
     ? ` The eviction threshold is assumed to be the default, ${size(node.thresholdBytes ?? 0)}.`
     : '';
   const soft = node.softThreshold === undefined ? '' : ` ${softText(node.softThreshold)}.`;
-  const { distanceBytes } = ranked;
+  const { atLeast } = memoryDistance(ranked);
   const distance =
-    distanceBytes && isBound(rank)
-      ? `At least another ${size(distanceBytes)}. It is more if pods of unknown priority are evicted before it.`
-      : howFar(ranked, earliest(rank) - 1, nearest, isPast);
+    atLeast && isBound(rank)
+      ? `At least another ${size(atLeast)}. It is more if pods of unknown priority are evicted before it.`
+      : howFar(memoryDistance(ranked), earliest(rank) - 1, nearest, isPast);
   return `${distance}${assumption}${soft}`;
 }
 
 /** @param before number of pods that are evicted earlier. */
 function howFar(
-  { distanceBytes: bytes, distanceAtMostBytes: atMostBytes }: RankedPod,
+  { atLeast: bytes, atMost: atMostBytes }: Distance,
   before: number,
   nearest: NearestThreshold,
   isPast: boolean,

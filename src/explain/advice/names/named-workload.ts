@@ -1,8 +1,10 @@
 /** The pods that a user means by the name of a workload. */
+
 import { closest } from 'fastest-levenshtein';
 import { NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { enumerate } from '../../../base/foundation/words.ts';
+import { distanceKey } from '../../../base/kubelet/distance.ts';
 import {
   ofNamedWorkload,
   ownerMatcher,
@@ -83,13 +85,11 @@ export function closestPodOf(snapshot: Snapshot, wanted: string): string {
       remedy: 'add -n NAMESPACE',
     });
   }
-  const distanceOf = (ranked: RankedPod): number | undefined =>
-    ranked.distanceBytes ?? ranked.distanceAtMostBytes;
   const replicas = new Set(pods);
   const [nearest] = snapshot.nodes
     .flatMap((node) => node.pods.filter((ranked) => replicas.has(ranked)).map((ranked) => ({ node, ranked })))
     .flatMap((found) => judgePod(found).map((threat) => ({ ...found, threat })))
     .sort((a, b) => nearestFirst(a.threat, b.threat));
-  const first = nearest?.ranked ?? (sortBy(pods, distanceOf)[0] as RankedPod);
+  const first = nearest?.ranked ?? (sortBy(pods, distanceKey)[0] as RankedPod);
   return `${first.pod.namespace}/${first.pod.name}`;
 }

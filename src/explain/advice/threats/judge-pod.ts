@@ -1,6 +1,7 @@
 /** Judges the pods of a node: what can end each, and when. */
 
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { distanceKey, memoryDistance } from '../../../base/kubelet/distance.ts';
 import { leadsOrder } from '../../../base/kubelet/place.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import { kernelOrder } from '../../../rank/ranking/kernel-order.ts';
@@ -63,7 +64,7 @@ export function urgencyLookup(nodes: readonly RankedNode[]): (ranked: RankedPod)
     keys.set(ranked, keyOf(threatTimes.indexOf(threat.when), amount));
   }
   return (ranked) => {
-    const bytes = ranked.distanceBytes ?? ranked.distanceAtMostBytes ?? untilKill.get(ranked.pod);
+    const bytes = distanceKey(ranked) ?? untilKill.get(ranked.pod);
     return keys.get(ranked) ?? (bytes === undefined ? undefined : keyOf(threatTimes.length, bytes));
   };
 }
@@ -108,7 +109,9 @@ function signalJudge(node: RankedNode, threat: NodeThreat): SignalJudge {
   const next = order.filter(({ now, distance }, i) => i === 0 || leadsOrder(now) || distance === 0);
   const mayBeNext = new Set(next.flatMap((place) => rivalsOf(order, place).map(({ pod }) => pod)));
   function standingOf(ranked: RankedPod): Standing {
-    const place = isMemory ? { now: ranked.now, distance: ranked.distanceBytes } : places.get(ranked.pod);
+    const place = isMemory
+      ? { now: ranked.now, distance: memoryDistance(ranked).atLeast }
+      : places.get(ranked.pod);
     if (place === undefined || row.isOff) return unranked;
     return { rank: place.now.rank, tied: place.now.tied, distance: place.distance };
   }

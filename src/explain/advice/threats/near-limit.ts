@@ -40,12 +40,12 @@ export function nearestLimitDanger({ ranked, node }: FoundPod, isPast = false): 
     mostSecondsLeft: nearest.mostSecondsLeft ?? nearest.secondsLeft,
     distanceBytes,
     leastDistanceBytes,
-    sentence: describeDanger(nearest, distanceText({ distanceBytes, leastDistanceBytes }), isPast),
+    sentence: describeDanger(nearest, limitDistanceText({ distanceBytes, leastDistanceBytes }), isPast),
   };
 }
 
 /** `2 MiB`, or `2 MiB to 78 MiB`. */
-export function distanceText({
+export function limitDistanceText({
   leastDistanceBytes,
   distanceBytes,
 }: Pick<LimitDanger, 'distanceBytes' | 'leastDistanceBytes'>): string {

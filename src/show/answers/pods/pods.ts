@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { compareText } from '../../../base/foundation/text.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { distanceKey } from '../../../base/kubelet/distance.ts';
 import { nearestThreshold } from '../../../base/kubelet/headroom.ts';
 import { rankKey } from '../../../base/kubelet/place.ts';
 import { urgencyLookup } from '../../../explain/advice/threats/judge-pod.ts';
@@ -37,7 +38,7 @@ export const podOrders = {
   node: ({ pod }) => pod.node,
   pod: ({ pod }) => `${pod.namespace}/${pod.name}`,
   rank: (ranked, basis) => rankKey(ranked[basis]),
-  distance: ({ distanceBytes, distanceAtMostBytes }) => distanceBytes ?? distanceAtMostBytes,
+  distance: distanceKey,
   group: (ranked, basis) => groups.indexOf(ranked[basis].group ?? 'protected'),
   priority: ({ pod }) => pod.priority,
   usage: (ranked, basis) => ranked[basis].usageBytes,

@@ -1,6 +1,7 @@
 /** Disk and process IDs in detail: the order of pods, what fills the disk, and the limits of pods. */
 
 import { z } from 'zod';
+import { seal } from '../../../base/foundation/sealed.ts';
 import { isRankOpen, rankFields } from '../../../base/kubelet/place.ts';
 import { STORAGE_LIMIT_KINDS } from '../../../base/kubelet/storage-limits.ts';
 import { DISK_AND_PID_SIGNALS, isDiskOrPidSignal } from '../../../base/kubelet/threshold.ts';
@@ -16,6 +17,7 @@ import {
   clusterField,
   group,
   rankShape,
+  sealed,
   type Unwritten,
   written,
 } from '../schema.ts';
@@ -47,10 +49,12 @@ const signalPod = z
     priority: z.int().nullable(),
     usage: z.number().nullable().describe('In the unit of the signal.'),
     request: bytes.describe('Bytes of ephemeral storage; 0 for pid.available.'),
-    distance: z
-      .number()
-      .nullable()
-      .describe('How much more the node can give, at least, before this pod is evicted.'),
+    distance: sealed(
+      z
+        .number()
+        .nullable()
+        .describe('How much more the node can give, at least, before this pod is evicted.'),
+    ),
   })
   .register(answerSchemas, { id: 'PressurePod' });
 type SignalPod = z.infer<typeof signalPod>;
@@ -104,7 +108,7 @@ function signalPodOf({ pod, now, usage, request = 0, distance }: PodInOrder): Un
     priority,
     usage,
     request,
-    distance,
+    distance: seal(distance),
   };
 }
 

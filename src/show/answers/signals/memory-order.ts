@@ -27,6 +27,7 @@ import {
   memorySignal,
   qosClass,
   rankShape,
+  sealed,
   type Unwritten,
   written,
 } from '../schema.ts';
@@ -45,11 +46,13 @@ export const orderedPodFields = {
   usageBytes: bytesOrNull,
   requestBytes: bytesOrNull,
   overRequestBytes: bytesOrNull,
-  distanceBytes: bytesOrNull.describe(
-    "How much more memory the node's pods can use, at least, before this pod is evicted. Null with peaks.",
+  distanceBytes: sealed(
+    bytesOrNull.describe(
+      "How much more memory the node's pods can use, at least, before this pod is evicted. Null with peaks.",
+    ),
   ),
-  distanceAtMostBytes: bytesOrNull.describe(
-    'The upper bound of distanceBytes, if evicted pods also free their page cache.',
+  distanceAtMostBytes: sealed(
+    bytesOrNull.describe('The upper bound of distanceBytes, if evicted pods also free their page cache.'),
   ),
 };
 export const orderedPod = z.object(orderedPodFields).register(answerSchemas, { id: 'LadderPod' });

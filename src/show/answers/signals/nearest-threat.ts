@@ -4,7 +4,9 @@
  */
 
 import { z } from 'zod';
+import { seal } from '../../../base/foundation/sealed.ts';
 import { isCriticalPod } from '../../../base/kubelet/critical.ts';
+import { memoryDistance } from '../../../base/kubelet/distance.ts';
 import { rankFields } from '../../../base/kubelet/place.ts';
 import { judgeNode } from '../../../explain/advice/threats/judge-node.ts';
 import { judgePod, judgePods } from '../../../explain/advice/threats/judge-pod.ts';
@@ -27,7 +29,7 @@ import {
 } from '../../../rank/ranking/signal-row.ts';
 import { certainlyFirst } from '../../../rank/ranking/uncertain-order.ts';
 import { worstSignal } from '../../../rank/ranking/worst-signal.ts';
-import { answerSchemas, rankShape, type Unwritten } from '../schema.ts';
+import { answerSchemas, rankShape, sealed, type Unwritten } from '../schema.ts';
 
 export const dangerCause = z
   .enum(threatCauses)
@@ -44,7 +46,9 @@ const podDangerSchema = z
     ...commonFields,
     ...rankShape('In the order of the signal; null for a limit.'),
     tied: z.boolean(),
-    distance: z.number().nullable().describe('How much more can be used, at least; 0 = it can happen now.'),
+    distance: sealed(
+      z.number().nullable().describe('How much more can be used, at least; 0 = it can happen now.'),
+    ),
   })
   .register(answerSchemas, { id: 'PodDanger' });
 export type PodDangerFacts = z.infer<typeof podDangerSchema>;
@@ -100,7 +104,7 @@ export function podDanger(found: FoundPod): PodDanger | undefined {
     state,
     rank,
     tied,
-    distance: ranked.distanceBytes,
+    distance: memoryDistance(ranked).atLeast,
   };
 }
 
@@ -135,7 +139,7 @@ export function podDangerFacts(found: FoundPod): Unwritten<PodDangerFacts> | und
   const danger = podDanger(found);
   if (danger === undefined) return undefined;
   const { cause, state, rank, tied, distance } = danger;
-  return { cause, state, unit: unitOfCause(cause), ...rankFields(rank), tied, distance };
+  return { cause, state, unit: unitOfCause(cause), ...rankFields(rank), tied, distance: seal(distance) };
 }
 
 export function nodeDangerFacts(ranked: RankedNode): Unwritten<z.infer<typeof nodeDangerField>> {

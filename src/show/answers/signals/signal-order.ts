@@ -1,6 +1,7 @@
 /** The pods of a node in eviction order, for any signal. */
 
 import { UsageError } from '../../../base/foundation/errors.ts';
+import { type Sealed, seal } from '../../../base/foundation/sealed.ts';
 import { conditionOf } from '../../../base/kubelet/conditions.ts';
 import type { FilesystemLayout } from '../../../base/kubelet/disk-usage.ts';
 import { subtract } from '../../../base/kubelet/headroom.ts';
@@ -30,7 +31,7 @@ export interface RankRow extends OrderedPod {
   readonly usageInodes?: number | null;
   readonly processes?: number | null;
   /** A lower bound on how much more can be used before the pod is evicted, in the unit of the signal. */
-  readonly distance?: number | null;
+  readonly distance?: Sealed | null;
   /** Only for memory. */
   readonly kernelRank?: number | null;
 }
@@ -162,10 +163,10 @@ function rankRowOf({ pod, now, usage, request, distance }: PodInOrder, signal: D
     usageBytes: isBytes ? usage : undefined,
     requestBytes: resource === 'pids' ? undefined : request,
     overRequestBytes: isBytes ? subtract(usage, request) : undefined,
-    distanceBytes: isBytes ? distance : undefined,
+    distanceBytes: isBytes ? seal(distance) : undefined,
     distanceAtMostBytes: undefined,
     ...(resource === 'inodes' && { usageInodes: usage }),
     ...(resource === 'pids' && { processes: usage }),
-    distance,
+    distance: seal(distance),
   });
 }

@@ -3,6 +3,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
+import { signalDistance } from '../../../base/kubelet/distance.ts';
 import { rankKey } from '../../../base/kubelet/place.ts';
 import { judgePod, urgencyLookup } from '../../../explain/advice/threats/judge-pod.ts';
 import { comparableDistance } from '../../../explain/advice/threats/threat.ts';
@@ -30,7 +31,11 @@ export interface PodOrder {
 const amount = { isDescending: true, isWide: true } as const;
 
 const orders = {
-  distance: { column: 'distance', ofMemory: podOrders.distance, ofPlace: (row) => row.distance },
+  distance: {
+    column: 'distance',
+    ofMemory: podOrders.distance,
+    ofPlace: (row) => signalDistance(row).atLeast ?? null,
+  },
   name: { ofMemory: podOrders.pod, ofPlace: (row) => `${row.namespace}/${row.pod}` },
   node: { column: 'node', ofMemory: podOrders.node, ofPlace: (row) => row.node },
   priority: { column: 'priority', ofMemory: podOrders.priority, ofPlace: (row) => row.priority },

@@ -48,7 +48,7 @@ const fields = {
     abstention === undefined ? null : abstentions[abstention],
   /** The change for all replicas together. It is negative if memory is freed. */
   changeBytes: (review) => amountsOf(review).changeBytes ?? null,
-  evictedAfterBytes: ({ evictedAfterBytes }) => evictedAfterBytes ?? null,
+  evictedAfterBytes: ({ evictedAfter }) => evictedAfter.atLeast ?? null,
   podsLeavingFirstGroup: ({ effect }) => effect?.podsLeavingFirstGroup ?? null,
   qosBefore: ({ pods, lastQosClass }) => pods[0]?.pod.qosClass ?? lastQosClass ?? null,
   qosAfter: ({ effect }) => effect?.qosAfter ?? null,

@@ -2,6 +2,7 @@
 
 import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
+import { type Distance, distanceText, memoryDistance } from '../../../base/kubelet/distance.ts';
 import { isRankOpen } from '../../../base/kubelet/place.ts';
 import { outsideBytes } from '../../../explain/advice/causes/system-use.ts';
 import { daysText } from '../../../explain/advice/nodes/node-outlook.ts';
@@ -76,7 +77,7 @@ export function nodeBlocks(facts: NodeFacts, layout: Layout): readonly Block[] {
   const orderLines = (): Block =>
     isOfMemory && lacksThreshold(ranked)
       ? killOrderLines(ranked, first?.cause.pod, snapshot, layout)
-      : queueLines(row, first, snapshot, layout);
+      : queueLines(row, first, facts, layout);
   return [
     first === undefined ? calmLines(ranked, snapshot, layout) : nodeDangerLines(first, snapshot, layout),
     [
@@ -190,13 +191,13 @@ function usageText(
 function queueLines(
   { signal, order = [], isOff }: SignalRow,
   danger: Danger | undefined,
-  { isPast = false }: Snapshot,
+  facts: NodeFacts,
   layout: Layout,
 ): string[] {
   const ranked = order.filter(({ now }) => now.rank !== undefined || isRankOpen(now));
   const shown = queueRows(ranked, danger?.cause.pod);
   const unranked = order.filter(({ now }) => now.group === undefined).length;
-  const columns = queueColumns(signal, isPast).slice(0, isOff ? -1 : undefined);
+  const columns = queueColumns(signal, facts).slice(0, isOff ? -1 : undefined);
   return [
     ...table(columns, shown, layout),
     ...restLines({ hidden: ranked.length - shown.flat().length, unranked }, layout),
@@ -219,7 +220,16 @@ const groupColumn: Column<readonly PodInOrder[]> = {
   shortText: (same) => groupText(same).replace(' request', ''),
 };
 
-function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<readonly PodInOrder[]>[] {
+/** Only the order for memory has upper bounds, and the node's pods hold them. */
+function distanceOf({ pod, distance }: PodInOrder, signal: RowSignal, { pods }: RankedNode): Distance {
+  const ranked = signal === 'memory.available' && pods.find((one) => one.pod === pod);
+  return ranked ? memoryDistance(ranked) : { atLeast: distance, atMost: undefined };
+}
+
+function queueColumns(
+  signal: RowSignal,
+  { ranked, snapshot }: NodeFacts,
+): readonly Column<readonly PodInOrder[]>[] {
   const text = (amount: number | undefined): string =>
     amount === undefined ? '?' : amountText(amount, signal);
   const column = (title: string, cell: (first: PodInOrder) => string): Column<readonly PodInOrder[]> => ({
@@ -242,14 +252,10 @@ function queueColumns(signal: RowSignal, isPast: boolean): readonly Column<reado
     ...(hasRequests
       ? [column('REQUESTS', ({ request }) => (request === 0 ? 'nothing' : text(request)))]
       : []),
-    column('EVICTED AFTER', ({ distance }) =>
-      distance === 0
-        ? isPast
-          ? 'at once'
-          : 'now'
-        : distance === undefined
-          ? '?'
-          : `another ${text(distance)}`,
-    ),
+    column('EVICTED AFTER', (place) => {
+      if (place.distance === undefined) return '?';
+      if (place.distance === 0) return snapshot.isPast ? 'at once' : 'now';
+      return `another ${distanceText(distanceOf(place, signal, ranked), text)}`;
+    }),
   ];
 }

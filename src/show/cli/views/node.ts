@@ -57,7 +57,7 @@ function signalDistance(signal: Signal): Column<RankRow> {
   return {
     title: 'EVICTED AFTER',
     align: 'right',
-    text: ({ distance = null, group }) => (group === 'protected' ? '-' : distanceCell(distance, signal)),
+    text: (row) => (row.group === 'protected' ? '-' : distanceCell(row, signal)),
   };
 }
 

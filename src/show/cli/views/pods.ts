@@ -1,5 +1,5 @@
-import { formatBounds } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
+import { distanceKey, distanceText, limitDistance, memoryDistance } from '../../../base/kubelet/distance.ts';
 import { earliest, type Place, rankOf, rankText } from '../../../base/kubelet/place.ts';
 import { isLimit } from '../../../explain/advice/threats/threat.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
@@ -38,8 +38,7 @@ export function podRow(node: RankedNode, ranked: RankedPod): PodRow {
 
 /** The next to be evicted first, those with unknown distance last. */
 export function selectPods(pods: readonly PodRow[], { namespace, minPriority }: Selection): PodRow[] {
-  const distanceOf = ({ distanceBytes, distanceAtMostBytes }: PodRow): number =>
-    distanceBytes ?? distanceAtMostBytes ?? Number.MAX_VALUE;
+  const distanceOf = (row: PodRow): number => distanceKey(row) ?? Number.MAX_VALUE;
   return pods
     .filter(podFilter({ namespace, minPriority }))
     .sort((a, b) => distanceOf(a) - distanceOf(b) || (earliest(rankOf(a)) ?? 0) - (earliest(rankOf(b)) ?? 0));
@@ -83,10 +82,7 @@ export const podColumns = {
   distance: {
     title: 'EVICTED AFTER',
     align: 'right',
-    text: ({ distanceBytes, distanceAtMostBytes, group }) =>
-      group === 'protected'
-        ? '-'
-        : (formatBounds(distanceBytes ?? undefined, distanceAtMostBytes ?? undefined, roundSizeCell) ?? '?'),
+    text: (row) => (row.group === 'protected' ? '-' : distanceText(memoryDistance(row), roundSizeCell)),
   },
 } as const satisfies Record<string, Column<OrderedPod>>;
 
@@ -122,8 +118,10 @@ const dangerColumns: readonly Column<PodRow>[] = [
   },
   {
     ...distance,
-    text: ofDanger(distance, ({ cause, distance }) =>
-      isLimit(cause) ? roundSizeCell(distance) : withGibibytes(distanceCell(distance, cause)),
+    text: ofDanger(distance, ({ cause, ...danger }) =>
+      isLimit(cause)
+        ? distanceText(limitDistance(danger), roundSizeCell)
+        : withGibibytes(distanceCell(danger, cause)),
     ),
   },
   {

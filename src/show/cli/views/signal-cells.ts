@@ -1,6 +1,7 @@
 /** Cells and lines about disk and process IDs that several commands share. */
 
 import { count } from '../../../base/foundation/words.ts';
+import { type DistanceField, distanceText, signalDistance } from '../../../base/kubelet/distance.ts';
 import type { Signal } from '../../../base/kubelet/threshold.ts';
 import type { LimitUse } from '../../../explain/advice/threats/own-limits.ts';
 import { unitOf } from '../../../explain/advice/words/signal-wording.ts';
@@ -12,9 +13,8 @@ export function amountCell(amount: number | null, signal: Signal): string {
   return unitOf(signal) === 'bytes' ? sizeCell(amount) : String(amount ?? '?');
 }
 
-/** The distance is always a lower bound, because the kubelet frees what it can before it evicts. */
-export function distanceCell(distance: number | null, signal: Signal): string {
-  return `${distance ? '≥ ' : ''}${amountCell(distance, signal)}`;
+export function distanceCell(row: DistanceField, signal: Signal): string {
+  return distanceText(signalDistance(row), (amount) => amountCell(amount, signal));
 }
 
 /** The pods that are close to a limit of their own, to print below a table. */

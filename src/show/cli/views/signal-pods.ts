@@ -24,7 +24,7 @@ const columns: readonly Column<PlaceRow>[] = [
   {
     title: 'EVICTED AFTER',
     align: 'right',
-    text: ({ distance, signal }) => distanceCell(distance, signal),
+    text: (row) => distanceCell(row, row.signal),
   },
   { title: 'USED', align: 'right', dropOrder: 3, text: ({ usage, signal }) => amountCell(usage, signal) },
   { title: 'REQUEST', align: 'right', isWide: true, text: ({ request }) => sizeCell(request) },

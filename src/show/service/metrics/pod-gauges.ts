@@ -1,3 +1,4 @@
+import { memoryDistance } from '../../../base/kubelet/distance.ts';
 import { earliest } from '../../../base/kubelet/place.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import { gaugesOf, shortened } from './gauge.ts';
@@ -27,7 +28,7 @@ export const podGauges = {
   podEvictionDistance: pod({
     name: 'evictrank_pod_eviction_distance_bytes',
     help: "How much more memory the node's pods can use, at least, before the kubelet evicts this pod. 0 means now.",
-    samples: ({ distanceBytes }, add) => add(distanceBytes),
+    samples: (ranked, add) => add(memoryDistance(ranked).atLeast),
   }),
   podMemoryUsage: pod({
     name: 'evictrank_pod_memory_usage_bytes',

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { percentText } from '../../../base/foundation/percent-text.ts';
+import { memoryDistance } from '../../../base/kubelet/distance.ts';
 import { hoursText } from '../../../explain/advice/words/ratio-wording.ts';
 import type { Basis } from '../../../rank/ranking/ranked-node.ts';
 import { peakPlaceOf } from '../../answers/pods/peak-place.ts';
@@ -220,13 +221,14 @@ function KernelPlace({ kernelRank = null }: PodRow) {
 }
 
 /** How much more memory the node's pods can use before this one is evicted. */
-function EvictedAfter({ group, distanceBytes, distanceAtMostBytes, at }: PodRow) {
+function EvictedAfter({ group, at, ...fields }: PodRow) {
+  const { atLeast, atMost } = memoryDistance(fields);
   if (group === 'protected') return <>never</>;
-  if (distanceBytes === 0) return <span class="chip tone-evicting">{at ? 'at once' : 'now'}</span>;
-  if (distanceBytes === null && distanceAtMostBytes === null) return <Unknown />;
+  if (atLeast === 0) return <span class="chip tone-evicting">{at ? 'at once' : 'now'}</span>;
+  if (atLeast === undefined && atMost === undefined) return <Unknown />;
   return (
     <>
-      <Bytes value={distanceBytes} atMost={distanceAtMostBytes} />
+      <Bytes value={atLeast} atMost={atMost ?? null} />
       <span class="minor"> more</span>
     </>
   );

@@ -1,5 +1,6 @@
 /** Disk space, inodes and process IDs on the pages of a node and of a past eviction. */
 
+import { type DistanceField, distanceText, signalDistance } from '../../../base/kubelet/distance.ts';
 import type { Signal } from '../../../base/kubelet/threshold.ts';
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';
 import type { PastEviction } from '../../answers/incidents/past.ts';
@@ -64,7 +65,7 @@ type Shortage = NonNullable<PastEviction['pressure']>;
 type PastPodInOrder = Shortage['order'][number];
 
 /** Only the present order has distances. */
-type Row = PastPodInOrder & { readonly distance?: number | null };
+type Row = PastPodInOrder & DistanceField;
 
 interface OrderProps {
   readonly signal: Signal;
@@ -79,10 +80,12 @@ export function SignalOrder({ signal, pods, scope }: OrderProps) {
   const distance: Column<Row> = {
     label: 'Evicted after',
     kind: 'number',
-    cell: ({ group, distance = null }) => {
-      if (group === 'protected') return 'never';
-      if (distance === 0) return scope.at ? 'at once' : 'now';
-      return distance === null ? <Unknown /> : `≥ ${signalAmountText(distance, signal)}`;
+    cell: (row) => {
+      if (row.group === 'protected') return 'never';
+      const left = signalDistance(row);
+      if (left.atLeast === undefined) return <Unknown />;
+      if (left.atLeast === 0) return scope.at ? 'at once' : 'now';
+      return distanceText(left, (amount) => signalAmountText(amount, signal));
     },
   };
   const columns: readonly Column<Row>[] = [

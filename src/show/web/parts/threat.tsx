@@ -1,5 +1,6 @@
 /** A pod's nearest danger, if that is not the eviction for memory. */
 
+import { distanceText, limitDistance, signalDistance } from '../../../base/kubelet/distance.ts';
 import { placeLabel } from '../../../base/kubelet/place.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import type { PodDangerFacts } from '../../answers/signals/nearest-threat.ts';
@@ -15,13 +16,12 @@ export function otherDanger({
 
 export const isLimit = ({ cause }: Pick<PodDangerFacts, 'cause'>): boolean => cause.endsWith('_limit');
 
-/** For a signal, the distance is a lower bound, because the kubelet frees what it can before it evicts. */
 export function Distance({ danger }: { readonly danger: PodDangerFacts }) {
-  const { distance, unit } = danger;
-  if (distance === null) return <Unknown />;
-  if (distance === 0) return <>now</>;
-  if (unit !== 'bytes') return <>≥ {wholeText(distance)}</>;
-  return <Bytes value={distance} atMost={isLimit(danger) ? distance : null} />;
+  const distance = isLimit(danger) ? limitDistance(danger) : signalDistance(danger);
+  if (distance.atLeast === undefined) return <Unknown />;
+  if (distance.atLeast === 0) return <>now</>;
+  if (danger.unit !== 'bytes') return <>{distanceText(distance, wholeText)}</>;
+  return <Bytes value={distance.atLeast} atMost={distance.atMost ?? null} />;
 }
 
 /** `disk #2`, `memory limit`. */

@@ -3,6 +3,7 @@ import type { BenchCluster } from './cluster.ts';
 import { nodeRules } from './wire-node-rules.ts';
 import type { Row } from './wire-rule.ts';
 
+/** The stand-in counts no samples of pods (wire-ledger.ts), so their requests are always joined, as in a large cluster. */
 function requestsOnNodes({ pods }: BenchCluster): Row[] {
   const sums = new Map<string, number>();
   const counts = new Map<string, number>();

@@ -16,7 +16,7 @@ import { addedLabels } from '../../rank/inputs/workloads/role-inputs.ts';
 import { type ChangedRequest, creatorKey } from '../../rank/ledger/changed-requests.ts';
 import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { WeekSampling } from '../../rank/ledger/pool-week.ts';
-import { askSteps } from './moments.ts';
+import { askSteps } from './steps.ts';
 
 /** One pod held this request in every sample from the first to the last. */
 export interface PodSpan {

@@ -10,8 +10,8 @@ import { allocatableQuery } from '../../rank/inputs/pools/pool-queries.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import type { ChangedRequest } from '../../rank/ledger/changed-requests.ts';
 import type { PoolWeek } from '../../rank/ledger/pool-week.ts';
-import { askSteps } from './moments.ts';
 import { sampledTimes } from './restated-sums.ts';
+import { askSteps } from './steps.ts';
 
 /** Returns the keys of the raises with an hour that the week has, and Prometheus doesn't. @throws PrometheusError */
 export async function findLostRaises(

@@ -7,35 +7,27 @@
 
 import pLimit from 'p-limit';
 import { finishInBackground } from '../../base/foundation/background.ts';
-import { type HourRange, hourMs, minuteMs } from '../../base/foundation/time.ts';
-import type { Labels, Series } from '../../base/prometheus/client.ts';
+import { hourMs, minuteMs } from '../../base/foundation/time.ts';
+import type { Labels } from '../../base/prometheus/client.ts';
 import { nodeFinder } from '../../rank/cluster/join/nodes.ts';
 import { clusterOf, joinKey } from '../../rank/cluster/names/keys.ts';
-import { amountOf } from '../../rank/cluster/nodes/scheduling.ts';
 import type { NodeTraits } from '../../rank/cluster/pools/pools.ts';
-import {
-  allocatableQuery,
-  hostsQuery,
-  nodeRequestSources,
-  nodeUsageSources,
-} from '../../rank/inputs/pools/pool-queries.ts';
-import { askHistoryInParts, askInPeriods, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { narrow } from '../../rank/inputs/queries/scope.ts';
+import { allocatableQuery, hostsQuery, nodeUsageSources } from '../../rank/inputs/pools/pool-queries.ts';
+import { askInPeriods, askSamples } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { NodeSeries } from '../../rank/ledger/node-week.ts';
 import { momentColumns, type PoolWeek, poolWeekOf } from '../../rank/ledger/pool-week.ts';
 import { readNodeLives } from './lives.ts';
 import { maxNodeHours, readPart, type WeekQuestion } from './read-week.ts';
+import { askRequests } from './requests.ts';
+import { askSteps, type StepsQuestion } from './steps.ts';
 
 export interface ClusterSize {
   readonly nodes: number;
   readonly pods: number;
 }
 
-interface StepsQuestion extends WeekQuestion {
-  readonly hours: HourRange;
-  readonly stepMs: number;
-}
+type NodesQuestion = WeekQuestion & StepsQuestion;
 
 interface SizedNode extends NodeSeries {
   readonly cluster: string | undefined;
@@ -118,16 +110,6 @@ export async function readPoolUsage(
   return finishInBackground(poolWeekOf(week, current, { startMs: timeMs - windowMs, endMs: timeMs }));
 }
 
-/** @throws PrometheusError */
-export async function askSteps(
-  query: string,
-  { client, hours, timeMs, stepMs }: Omit<StepsQuestion, 'week' | 'windowMs'>,
-): Promise<readonly Series[]> {
-  const startMs = (hours.first - 1) * hourMs + stepMs;
-  const endMs = Math.min(hours.last * hourMs, timeMs - (timeMs % stepMs));
-  return startMs > endMs ? [] : (await client.range({ id: 'pool_week', query, startMs, endMs, stepMs })).rows;
-}
-
 async function askSizes(question: StepsQuestion): Promise<readonly SizedNode[]> {
   const { scope, stepMs } = question;
   const keys = scope.labels.ksm;
@@ -138,29 +120,11 @@ async function askSizes(question: StepsQuestion): Promise<readonly SizedNode[]> 
   });
 }
 
-async function askRequests(question: StepsQuestion): Promise<readonly NodeSeries[]> {
-  const { scope, stepMs } = question;
-  const answers = nodeRequestSources.map(async ({ exporter, query }) => {
-    const keys = scope.labels[exporter];
-    const rows = await askHistoryInParts(keys.node, (matchers) =>
-      askSteps(query(scope, narrow(scope, matchers)), question),
-    );
-    return rows.map(({ labels, labels: { resource = 'memory' }, timesMs, values }) => ({
-      key: joinKey(clusterOf({ labels }, keys), labels[keys.node]),
-      column: momentColumns.requests + resource,
-      stepMs,
-      timesMs,
-      values: values.map((value) => amountOf(resource, value)),
-    }));
-  });
-  return (await Promise.all(answers)).flat();
-}
-
 /**
  * Each node's usage comes from the first source that has the node. Containers are summed only if a cluster has no other source.
  */
 async function askUsage(
-  question: StepsQuestion,
+  question: NodesQuestion,
   nodes: readonly SizedNode[],
 ): Promise<readonly NodeSeries[]> {
   const nodesOf = await askNodeNames(question, nodes);
@@ -183,7 +147,7 @@ async function askUsage(
  * and each of those counts only while it existed.
  */
 async function askNodeNames(
-  question: StepsQuestion,
+  question: NodesQuestion,
   nodes: readonly SizedNode[],
 ): Promise<(labels: Labels) => readonly string[]> {
   const { week, scope, hours } = question;

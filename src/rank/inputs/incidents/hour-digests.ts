@@ -13,9 +13,10 @@ import { withLabel } from '../../../base/prometheus/promql.ts';
 import { specQuery } from '../ledger/spec-inputs.ts';
 import {
   allocatableQuery,
+  containerRequests,
   hostsQuery,
-  nodeRequestSources,
   nodeUsageSources,
+  schedulerRequests,
   traitsQuery,
 } from '../pools/pool-queries.ts';
 import { partsOfAll } from '../queries/ask-in-parts.ts';
@@ -90,9 +91,8 @@ function probesOf({ usage, share }: DigestQuestion): readonly Probe[] {
     { exporter: 'ksm', text: (scope) => `count(${series(scope, 'kube_pod_info')})` },
     ofShare('cadvisor', share, (scope) => `sum(${containerSeries(scope)})`),
     ofShare('ksm', share, ofPods),
-    ...nodeRequestSources.map(({ exporter, query }) =>
-      ofShare(exporter, share, (scope) => sumsOf([query(scope, scope)])),
-    ),
+    ofShare('ksm', share, (scope) => sumsOf([containerRequests(scope)])),
+    ofShare('scheduler', share, (scope) => sumsOf([schedulerRequests(scope)])),
     { exporter: 'ksm', text: ofNodes },
   ];
 }

@@ -4,9 +4,9 @@
  * Requests include sidecars and init containers. Past overhead and pod-level resources count only if kube-scheduler's
  * `/metrics/resources` is scraped.
  */
-import { groupBy, labelList, maxBy, overRange, sumBy } from '../../../base/prometheus/promql.ts';
+import { groupBy, labelList, maxBy, overRange, sumBy, withLabel } from '../../../base/prometheus/promql.ts';
 import { nodeUsageQueries } from '../catalogue/node-peaks.ts';
-import { type Exporter, narrow, type QueryScope, series } from '../queries/scope.ts';
+import { narrow, type QueryScope, series } from '../queries/scope.ts';
 import { containerSeries } from '../queries/usage-sources.ts';
 import { withWorkloadLabels } from '../workloads/role-inputs.ts';
 
@@ -42,12 +42,6 @@ export function allocatableQuery(scope: QueryScope, range?: string): string {
   );
 }
 
-interface NodeRequestSource {
-  readonly exporter: Exporter;
-  /** @param onNodes the scope, perhaps narrowed to some nodes. */
-  query(scope: QueryScope, onNodes: QueryScope): string;
-}
-
 /** The parts of a query for the requests that pods hold on their nodes. */
 interface HeldRequests {
   /** A pod holds the sum of its containers and sidecars, or the request of its largest init container. */
@@ -76,7 +70,9 @@ function heldRequests(
   // Sidecars add to the containers. Each other init container runs alone, so it gets a sum of its own.
   const onContainer = `on (${labelList([...ofPod, container])})`;
   const alone = `label_replace(${init} unless ${onContainer} ${isSidecar}, "alone", "$1", "${container}", "(.+)")`;
-  const ofInit = maxBy([...ofPod, 'resource', container, 'alone'], `${alone} or ${onContainer} ${init}`);
+  // VictoriaMetrics fills the gaps of a series from any match, so the resource must match too.
+  const ofResource = labelList([...ofPod, 'resource', container]);
+  const ofInit = maxBy([ofResource, 'alone'], `${alone} or on (${ofResource}) ${init}`);
   // Without uids, a pod that returns under its name is briefly on two nodes, which would fail the join.
   const onPod = `on (${labelList(ofPod)})`;
   const placed = `${ofInit} * ${onPod} group_left (${node}) topk by (${labelList(ofPod)}) (1, ${listed} and ${onPod} ${init})`;
@@ -92,12 +88,57 @@ function heldRequests(
   };
 }
 
+const summedResources = 'resource!~".*storage|hugepages.*"';
+
 /** Sums the requests on each node. The resource `pods` counts the pods. */
-function containerRequests(scope: QueryScope, onNodes: QueryScope): string {
+export function containerRequests(
+  scope: QueryScope,
+  onNodes = scope,
+  ofPods: readonly string[] = [],
+): string {
   const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
-  const { amounts, listed, unlessEnded } = heldRequests(scope, onNodes, 'resource!~".*storage|hugepages.*"');
+  const { amounts, listed, unlessEnded } = heldRequests(scope, onNodes, summedResources, ofPods);
   const pods = `label_replace(${groupBy([cluster, namespace, pod, uid, node], listed)}, "resource", "pods", "", "")`;
   return sumBy([cluster, node, 'resource'], `(${amounts} or ${pods}) ${unlessEnded}`);
+}
+
+/** Has a series for each pod that holds its requests on a node. */
+export function holdingPodsQuery(scope: QueryScope): string {
+  const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
+  const { listed, unlessEnded } = heldRequests(scope, scope, summedResources);
+  return `(${groupBy([cluster, namespace, pod, uid, node], listed)} ${unlessEnded})`;
+}
+
+/** Counts the samples that list each pod, also while it has no node. @param steps the range and step of a subquery. */
+export function listingsQuery(scope: QueryScope, steps: string): string {
+  const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
+  const counts = `count_over_time(${series(scope, 'kube_pod_info')}[${steps}])`;
+  return sumBy([cluster, namespace, pod, uid, node], counts);
+}
+
+export type RequestPart = 'main' | 'main_total' | 'init' | 'init_total' | 'sidecar_total';
+
+/**
+ * Returns the highest requests of each pod's containers together, and of each init container. Each has a total of its samples,
+ * which shows whether it ever differed. The label `request_part` has the kind of each row.
+ */
+export function requestPartsQuery(scope: QueryScope, steps: string): string {
+  const { cluster, node, namespace, pod, uid, container } = scope.labels.ksm;
+  const onNode = [cluster, namespace, pod, uid, node, 'resource'];
+  const ofInit = [cluster, namespace, pod, uid, container, 'resource'];
+  const main = series(scope, 'kube_pod_container_resource_requests', summedResources, `${node}!=""`);
+  const init = series(scope, 'kube_pod_init_container_resource_requests', summedResources);
+  const isSidecar = series(scope, 'kube_pod_init_container_info', 'restart_policy="Always"');
+  const parts: Record<RequestPart, string> = {
+    sidecar_total: sumBy(ofInit, `count_over_time(${isSidecar}[${steps}])`),
+    init: maxBy(ofInit, overRange(init, steps)),
+    init_total: sumBy(ofInit, `sum_over_time(${init}[${steps}])`),
+    main: sumBy(onNode, maxBy([...onNode, container], overRange(main, steps))),
+    main_total: sumBy(onNode, `sum_over_time(${main}[${steps}])`),
+  };
+  return Object.entries(parts)
+    .map(([part, query]) => withLabel('request_part', part, query))
+    .join(' or ');
 }
 
 /** Returns the memory request of each matching pod, with its node and controller. A pod without a request has 0. */
@@ -125,7 +166,8 @@ export function waitingQuery(scope: QueryScope): string {
   return `(${amounts}) ${and} (${requests} offset 10m or ${listed} offset 10m) ${and} ${isPending}`;
 }
 
-function schedulerRequests(_scope: QueryScope, onNodes: QueryScope): string {
+/** Only kube-scheduler knows overhead and pod-level resources, so the higher of this sum and `containerRequests` counts. */
+export function schedulerRequests(onNodes: QueryScope): string {
   const { cluster, node, namespace, pod } = onNodes.labels.scheduler;
   const pods = series(
     onNodes,
@@ -136,15 +178,6 @@ function schedulerRequests(_scope: QueryScope, onNodes: QueryScope): string {
   );
   return sumBy([cluster, node, 'resource'], maxBy([cluster, node, namespace, pod, 'resource'], pods));
 }
-
-/**
- * The sources of the requests on each node. The higher sum counts, because only kube-scheduler knows overhead and pod-level
- * resources.
- */
-export const nodeRequestSources: readonly NodeRequestSource[] = [
-  { exporter: 'ksm', query: containerRequests },
-  { exporter: 'scheduler', query: schedulerRequests },
-];
 
 export function hostsQuery(scope: QueryScope, range: string): string {
   return groupBy(

@@ -85,6 +85,11 @@ type DangerPlace =
   | { readonly node: RankedNode; readonly signal: RowSignal }
   | { readonly node: RankedNode; readonly ranked: RankedPod };
 
+/** Undefined for the limit of a pod, and for a past eviction or kill. */
+export function signalOf({ place }: Danger): RowSignal | undefined {
+  return place !== undefined && 'signal' in place ? place.signal : undefined;
+}
+
 /** How long evictions and kills stay in the list. It matches the default lifetime of Kubernetes events. */
 export const recentMs = 3_600_000;
 

@@ -20,6 +20,11 @@ const kubernetesName = z
 export const podPath = z.strictObject({ namespace: kubernetesName, pod: kubernetesName });
 /** See `snapshotAt` in operation.ts. */
 export const at = z.string().max(40).optional().describe('Time in the past: 03:10 (UTC), -6h, or RFC 3339.');
+export const since = z
+  .string()
+  .max(20)
+  .default('7d')
+  .describe('How far back, such as 12h or 7d; at most 31d.');
 export const clusterParameter = z.strictObject({ cluster: name.optional() });
 export const clusterAndTime = z.strictObject({ cluster: name.optional(), at });
 

@@ -1,5 +1,5 @@
 import { type ComponentType, render } from 'preact';
-import { count } from '../../base/foundation/words.ts';
+import { capitalized, count } from '../../base/foundation/words.ts';
 import { isDataGap } from '../../rank/cluster/problems/problem.ts';
 import { historyProgress, isHistoryKnown, knownWindowCoverage } from '../../rank/ranking/window-coverage.ts';
 import type { Status } from '../answers/status.ts';
@@ -165,9 +165,8 @@ function ServiceNotice() {
     );
   }
   if (isHistoryKnown(data)) return null;
-  const progress = historyProgress(knownWindowCoverage(data));
   return (
-    <Notice title={`${progress.charAt(0).toUpperCase()}${progress.slice(1)}`}>
+    <Notice title={capitalized(historyProgress(knownWindowCoverage(data)))}>
       {data.problems.find(({ kind }) => kind === 'window_query_failed')?.message ??
         'Peaks and recommended requests are unknown until then.'}
     </Notice>

@@ -9,6 +9,7 @@ import {
   dangerKinds,
   dangerTimes,
   type HitPod,
+  signalOf,
   type WatchedSnapshot,
 } from '../../../explain/dangers/danger.ts';
 import { countEnds, lastEndMs } from '../../../explain/dangers/end-dangers.ts';
@@ -102,7 +103,7 @@ export function dangerListOf(snapshot: WatchedSnapshot, inCluster?: string): Unw
 const nameOf = ({ namespace, name }: HitPod): z.infer<typeof podName> => ({ namespace, pod: name });
 
 function factsOf(danger: Danger, snapshot: WatchedSnapshot): Unwritten<Omit<DangerRow, 'step'>> {
-  const { kind, node, workload: owner, when, secondsLeft, problem, left, leftRatio, cause, place } = danger;
+  const { kind, node, workload: owner, when, secondsLeft, problem, left, leftRatio, cause } = danger;
   const endMs = lastEndMs(danger);
   return {
     ...clusterField(danger.cluster),
@@ -116,7 +117,7 @@ function factsOf(danger: Danger, snapshot: WatchedSnapshot): Unwritten<Omit<Dang
     secondsLeft,
     problem,
     predicate: danger.predicate,
-    unit: place !== undefined && 'signal' in place ? unitOf(place.signal) : 'bytes',
+    unit: unitOf(signalOf(danger) ?? 'memory.available'),
     left,
     leftRatio,
     cause: { ...cause, amount: cause.amount, ...rankFields(cause.rank), pod: cause.pod && nameOf(cause.pod) },

@@ -6,7 +6,7 @@ import type { Action } from '../../../explain/advice/remedies/commands.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { needsAction } from '../../../explain/advice/threats/need-for-action.ts';
 import { kubectl, nameInTarget } from '../../../explain/commands/spelling.ts';
-import { dangerKinds } from '../../../explain/dangers/danger.ts';
+import { dangerKinds, signalOf } from '../../../explain/dangers/danger.ts';
 import { type PodVerdict, verdictLevels, verdictStates } from '../../../explain/dangers/pod-verdict.ts';
 import { furtherSteps, runawayOf, stepFor } from '../../../explain/dangers/steps.ts';
 import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
@@ -69,8 +69,7 @@ export function orderSentence({
   const { explanation, warnings } = explained;
   if (snapshot.isPast || danger?.kind === 'memory') return explanation.summary;
   if (danger === undefined) return state === 'oom_killed' ? undefined : explanation.summary;
-  const signal = danger.place !== undefined && 'signal' in danger.place ? danger.place.signal : undefined;
-  return warnings.find(({ cause }) => cause === signal)?.sentence;
+  return warnings.find(({ cause }) => cause === signalOf(danger))?.sentence;
 }
 
 /**

@@ -8,7 +8,12 @@ import { amountText } from '../../../explain/advice/words/signal-wording.ts';
 import { verbsFor } from '../../../explain/advice/words/tense.ts';
 import { overRequestSentence } from '../../../explain/advice/words/wording.ts';
 import { canReview, kubectl, nameInTarget } from '../../../explain/commands/spelling.ts';
-import type { Danger, DangerTime, WatchedSnapshot } from '../../../explain/dangers/danger.ts';
+import {
+  type Danger,
+  type DangerTime,
+  signalOf,
+  type WatchedSnapshot,
+} from '../../../explain/dangers/danger.ts';
 import { countEnds, isRecent, lastEndMs } from '../../../explain/dangers/end-dangers.ts';
 import { dangersByNode, findDangers, memoryLeft, unknownNodes } from '../../../explain/dangers/list.ts';
 import { commandName, hitText, spanText, subjectName, whenText } from '../../../explain/dangers/wording.ts';
@@ -221,9 +226,9 @@ export function dangerLines(
 const isCauseBrief = ({ when }: Danger, { isPast }: Snapshot): boolean => isPast === true && when !== 'past';
 
 export function causeText(danger: Danger, snapshot: Snapshot): string {
-  const { cause, place } = danger;
+  const { cause } = danger;
   if (!isCauseBrief(danger, snapshot)) return cause.sentence;
-  const signal = place !== undefined && 'signal' in place ? place.signal : 'memory.available';
+  const signal = signalOf(danger) ?? 'memory.available';
   const amount = cause.amount === undefined ? '' : ` (${amountText(cause.amount, signal)})`;
   return `${cause.name}${amount}.`;
 }

@@ -9,7 +9,7 @@ import { daysText } from '../../../explain/advice/nodes/node-outlook.ts';
 import { amountText } from '../../../explain/advice/words/signal-wording.ts';
 import { verbsFor } from '../../../explain/advice/words/tense.ts';
 import { groupNames } from '../../../explain/advice/words/wording.ts';
-import type { Danger, WatchedSnapshot } from '../../../explain/dangers/danger.ts';
+import { type Danger, signalOf, type WatchedSnapshot } from '../../../explain/dangers/danger.ts';
 import { memoryLeft } from '../../../explain/dangers/list.ts';
 import { stepFor } from '../../../explain/dangers/steps.ts';
 import { hitText, subjectName, whenText } from '../../../explain/dangers/wording.ts';
@@ -68,8 +68,7 @@ export function growthText(facts: NodeFacts): string | undefined {
 export function nodeBlocks(facts: NodeFacts, layout: Layout): readonly Block[] {
   const { ranked, history, snapshot } = facts;
   const { first, others } = dangersOnScreen(facts);
-  const signal =
-    first?.place !== undefined && 'signal' in first.place ? first.place.signal : 'memory.available';
+  const signal = (first && signalOf(first)) ?? 'memory.available';
   const row = rowOf(ranked, signal);
   const isOfMemory = signal === 'memory.available';
   const { days } = history.ranked;

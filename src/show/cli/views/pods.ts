@@ -7,6 +7,7 @@ import { groupNames } from '../../../explain/advice/words/wording.ts';
 import { podFilter } from '../../../rank/cluster/pods/pod.ts';
 import type { RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
 import type { NodeRow } from '../../answers/nodes/nodes.ts';
+import { otherDanger } from '../../answers/pods/other-danger.ts';
 import { peakPlaceOf } from '../../answers/pods/peak-place.ts';
 import type { PodHistory } from '../../answers/pods/pod-history.ts';
 import { clusterField, written } from '../../answers/schema.ts';
@@ -93,10 +94,6 @@ export const kernelColumn: Column<Pick<PodRow, 'kernelRank'>> = {
 };
 
 const { name, priority, rank, distance, used, request } = podColumns;
-
-function otherDanger({ danger }: PodRow): PodDangerFacts | undefined {
-  return danger?.cause === 'memory.available' ? undefined : (danger ?? undefined);
-}
 
 /**
  * Returns the cell function for a pod's nearest danger. It uses `column` if that danger is about memory, and `text` otherwise.

@@ -5,7 +5,7 @@ import { findKills, withMissedKills } from '../../../sources/incidents/kill-list
 import { killLeadOf } from '../../answers/incidents/kill-lead.ts';
 import { killList, killListOf } from '../../answers/incidents/kills.ts';
 import { sinceOf } from '../../answers/incidents/past.ts';
-import { name } from '../../answers/schema.ts';
+import { name, since } from '../../answers/schema.ts';
 import { operation } from './operation.ts';
 
 export const listKills = operation({
@@ -14,7 +14,7 @@ export const listKills = operation({
   path: '/api/v1/kills',
   summary: 'OOM kills and their causes',
   query: z.strictObject({
-    since: z.string().max(20).default('7d').describe('How far back, such as 12h or 7d; at most 31d.'),
+    since,
     cluster: name.optional(),
     namespace: name.optional(),
     node: name.optional(),

@@ -14,7 +14,7 @@ import {
   pastEvictionOf,
   sinceOf,
 } from '../../answers/incidents/past.ts';
-import { at, name, podPath, time } from '../../answers/schema.ts';
+import { at, name, podPath, since, time } from '../../answers/schema.ts';
 import { type ApiDeps, findNode, operation, snapshotAt } from './operation.ts';
 
 export const getNodeMemory = operation({
@@ -37,8 +37,6 @@ export const getNodeMemory = operation({
     );
   },
 });
-
-const since = z.string().max(20).default('7d').describe('How far back, such as 12h or 7d; at most 31d.');
 
 function evictionsSince(text: string, { past, clock }: ApiDeps): Promise<EvictionHistory> {
   const nowMs = clock();

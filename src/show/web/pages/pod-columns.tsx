@@ -3,6 +3,7 @@ import { percentText } from '../../../base/foundation/percent-text.ts';
 import { memoryDistance } from '../../../base/kubelet/distance.ts';
 import { hoursText } from '../../../explain/advice/words/ratio-wording.ts';
 import type { Basis } from '../../../rank/ranking/ranked-node.ts';
+import { otherDanger } from '../../answers/pods/other-danger.ts';
 import { peakPlaceOf } from '../../answers/pods/peak-place.ts';
 import type { PodHistory } from '../../answers/pods/pod-history.ts';
 import type { PodList } from '../../answers/pods/pods.ts';
@@ -10,7 +11,7 @@ import type { Scope } from '../address.ts';
 import { Bytes, differenceText, Unknown } from '../parts/amount.tsx';
 import { GroupChip, NodeLink, PodLink, Rank } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
-import { CauseChip, Distance, otherDanger } from '../parts/threat.tsx';
+import { CauseChip, Distance } from '../parts/threat.tsx';
 
 type ListedField =
   'danger' | 'memoryException' | 'shortHistoryHours' | 'higherWorkloadRatio' | keyof PodHistory;

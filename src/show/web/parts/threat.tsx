@@ -1,18 +1,10 @@
-/** A pod's nearest danger, if that is not the eviction for memory. */
+/** Shows a pod's nearest danger, if that is not the eviction for memory. */
 
 import { distanceText, limitDistance, signalDistance } from '../../../base/kubelet/distance.ts';
 import { placeLabel } from '../../../base/kubelet/place.ts';
 import { causeName } from '../../../explain/advice/threats/threat-names.ts';
 import type { PodDangerFacts } from '../../answers/signals/nearest-threat.ts';
 import { Bytes, Unknown, wholeText } from './amount.tsx';
-
-export function otherDanger({
-  danger,
-}: {
-  readonly danger: PodDangerFacts | null;
-}): PodDangerFacts | undefined {
-  return danger === null || danger.cause === 'memory.available' ? undefined : danger;
-}
 
 export const isLimit = ({ cause }: Pick<PodDangerFacts, 'cause'>): boolean => cause.endsWith('_limit');
 

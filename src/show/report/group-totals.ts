@@ -1,6 +1,7 @@
 /** Totals by namespace, or by the value of a team label. */
 
 import { sortBy } from '../../base/foundation/sort.ts';
+import { type Tally, tallyOf, tallyText } from '../../base/foundation/tally.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { PlanTotals } from '../../plan/review/plan-totals.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
@@ -21,7 +22,7 @@ import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
 import { freedByPlan, pricedWorkloads, priceOfRequests, savedBytes } from './savings.ts';
 import { plannedTotals, shownTotals } from './scope.ts';
-import { killTally, mayMissEvictions, ownEvictions, ownKills, tallyOf, workloadOf } from './window-events.ts';
+import { killTally, mayMissEvictions, ownEvictions, ownKills, workloadOf } from './window-events.ts';
 
 /** All costs are per month. */
 interface Costs {
@@ -48,9 +49,8 @@ export function plannedAmounts(report: Report, workloads?: readonly WorkloadRevi
 }
 
 interface GroupTotals extends TeamRow {
-  /** The number of evictions that were found. It is null if none were found, but some may have been missed. */
-  readonly evictions: number | null;
-  readonly oomKills: number | null;
+  readonly evictions: Tally;
+  readonly oomKills: Tally;
   readonly costs: Costs | null;
   /** What its patches do. The fields above are those of all recommendations. Null without a plan. */
   readonly plan: PlannedAmounts | null;
@@ -104,11 +104,11 @@ export function groupTotals(
       name: name || null,
       ...totals,
       allWorkloads: reviews.length,
-      evictions: tallyOf(evictions, mayMissEvictions(report)).count,
+      evictions: tallyOf(evictions, mayMissEvictions(report)),
       oomKills: killTally(
         groups.flatMap((group) => killed.get(group) ?? []),
         reviews,
-      ).count,
+      ),
       costs: price === undefined ? null : costsOf(reviews, price, report),
       plan: plannedAmounts(report, reviews),
     };
@@ -149,8 +149,8 @@ export function groupTable(report: Report, mostRows?: number): GroupTable | unde
   });
   const columns: TextColumn<GroupTotals>[] = [
     ...teamColumns(hasTeams),
-    number('Evictions', ({ evictions }) => String(evictions ?? '?'), 4),
-    number('OOM kills', ({ oomKills }) => String(oomKills ?? '?'), 3),
+    number('Evictions', ({ evictions }) => tallyText(evictions), 4),
+    number('OOM kills', ({ oomKills }) => tallyText(oomKills), 3),
   ];
   if (price !== undefined) {
     columns.push(

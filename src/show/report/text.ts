@@ -3,6 +3,7 @@
 import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { percentText } from '../../base/foundation/percent-text.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
+import { tallyOf, tallyText } from '../../base/foundation/tally.ts';
 import { capitalized, sentences } from '../../base/foundation/words.ts';
 import { distanceText } from '../../base/kubelet/distance.ts';
 import { requestRatioText, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
@@ -125,7 +126,12 @@ export function columnsOf(review: ScopedReview): readonly TextColumn<WorkloadRev
     { title: 'Peak', align: 'right', dropOrder: 9, text: (one) => mebibytes(measuredPeakBytes(one)) },
     { title: 'Ratio', align: 'right', text: peakRatioText, shortText: shortRatioText },
     { title: 'Time over', align: 'right', dropOrder: 6, text: timeOverCell },
-    { title: 'OOM kills', align: 'right', dropOrder: 7, text: ({ oomKills }) => String(oomKills ?? '?') },
+    {
+      title: 'OOM kills',
+      align: 'right',
+      dropOrder: 7,
+      text: ({ oomKills }) => tallyText(tallyOf(oomKills)),
+    },
     adviceColumn(review),
     { title: 'Change', align: 'right', dropOrder: 10, text: (row) => changeCell(row, review) },
     {

@@ -1,6 +1,7 @@
 /** What went wrong in the window: evictions, OOM kills, and nodes at their threshold. */
 
 import { sortBy } from '../../base/foundation/sort.ts';
+import { foundCount, type Tally, tallyOf, tallyText } from '../../base/foundation/tally.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isForMemory } from '../../explain/incidents/evictions.ts';
 import { countedOwnerOf } from '../../explain/incidents/owner-kills.ts';
@@ -15,13 +16,6 @@ import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { onlyKernelKills } from '../../rank/ranking/memory-eviction.ts';
 import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
 import type { Report, Section } from './report.ts';
-
-interface Tally {
-  /** Null if nothing was found, but something may have been missed. */
-  readonly count: number | null;
-  /** There may have been more. */
-  readonly isLowerBound: boolean;
-}
 
 interface Counted {
   readonly name: string;
@@ -93,10 +87,6 @@ export function ownKills({
     });
 }
 
-export function tallyOf(found: number, isLowerBound: boolean): Tally {
-  return { count: found === 0 && isLowerBound ? null : found, isLowerBound };
-}
-
 export function mayMissEvictions({ evictions }: Report): boolean {
   return evictions === undefined || evictions.unchecked.some(({ metrics }) => metrics);
 }
@@ -166,8 +156,8 @@ const maxNames = 2;
 /** @param lead starts the title, and the period ends it. */
 export function windowSection(report: Report, lead = 'What went wrong in'): Section {
   const { seconds, evictions, oomKills, nodesAtThreshold } = windowEventsOf(report);
-  const amount = ({ count: found, isLowerBound }: Tally, unknown: string): string =>
-    found === null ? unknown : found === 0 ? 'none' : `${isLowerBound ? 'at least ' : ''}${found}`;
+  const amount = (tally: Tally, unknown: string): string =>
+    tallyText(tally, { unknown, none: 'none', atLeast: 'at least' });
   const named = (word: string, all: readonly Counted[], text: (times: number) => string = String): string =>
     all.length === 0
       ? ''
@@ -185,9 +175,11 @@ export function windowSection(report: Report, lead = 'What went wrong in'): Sect
   const killedText = oomKills.count
     ? `, in ${count(oomKills.workloads.length, 'workload')}${named(word, finished)}`
     : '';
-  const nearly = fullNodes(ownNodes(report)).length - (nodesAtThreshold.count ?? Infinity);
+  const hasNoKills = oomKills.count !== null && foundCount(oomKills) === 0;
+  const isCalmOnlyHere = hasNoKills && !isOfNamespaces(report.filters);
+  const nearly = fullNodes(ownNodes(report)).length - foundCount(nodesAtThreshold);
   const nearlyText =
-    nearly > 0
+    nearly > 0 && nodesAtThreshold.count !== null
       ? ` ${count(nearly, nodesAtThreshold.count ? 'other node' : 'node')} ran low without reaching it.`
       : '';
   const isKernelOnly = onlyKernelKills(ownNodes(report));
@@ -201,7 +193,7 @@ export function windowSection(report: Report, lead = 'What went wrong in'): Sect
         notForMemory > 0 && `${notForMemory} ${notForMemory === 1 ? 'was' : 'were'} not for memory.`,
         unattributed > 0 && `Kubelets also counted ${unattributed} that no pod matches.`,
       ).join(' '),
-      `OOM kills: ${amount(oomKills, 'unknown')}${oomKills.count === 0 && !isOfNamespaces(report.filters) ? ' in these workloads' : killedText}.`,
+      `OOM kills: ${amount(oomKills, 'unknown')}${isCalmOnlyHere ? ' in these workloads' : killedText}.`,
       !isKernelOnly &&
         `${whose} at their memory threshold: ${amount(nodesAtThreshold, isAnyNodeKnown ? 'none found, but some lack data' : 'unknown')}${nodesAtThreshold.count ? ` of ${nodesAtThreshold.nodes}` : ''}${named('namely', nodesAtThreshold.days, (days) => count(days, 'day'))}.${nearlyText}`,
     ),

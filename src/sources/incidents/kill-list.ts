@@ -1,7 +1,7 @@
 /** Finds OOM kills in Prometheus and in the status of pods, as far as the source has each. */
 
 import { describeError } from '../../base/foundation/errors.ts';
-import { hourAt } from '../../base/foundation/time.ts';
+import { dayMs, hourAt, hourMs } from '../../base/foundation/time.ts';
 import { enumerate, sentences } from '../../base/foundation/words.ts';
 import { PrometheusError } from '../../base/prometheus/failures.ts';
 import { forHistory } from '../../base/prometheus/history-client.ts';
@@ -84,12 +84,19 @@ interface KillRecords {
   readonly isOnlyLast?: boolean;
 }
 
+/** A workload's kills of the week are counted from a whole hour. A list of the week starts there too, so that both agree. */
+function alignedWithWeek(search: EndSearch): EndSearch {
+  const isWeek = search.nowMs - search.sinceMs === 7 * dayMs;
+  return isWeek ? { ...search, sinceMs: Math.floor(search.sinceMs / hourMs) * hourMs } : search;
+}
+
 /** @throws PrometheusError */
 export async function findKills(
   backend: Backend,
-  search: EndSearch,
+  asked: EndSearch,
   { reported = [], known, isWanted = () => true, isOnlyLast }: KillRecords = {},
 ): Promise<FoundKills> {
+  const search = alignedWithWeek(asked);
   const wanted: readonly ScrapedKill[] = (await scrapedKills(backend, search, known))
     .filter(matcherOf(search))
     .filter(isWanted)

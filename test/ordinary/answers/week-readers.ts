@@ -1,4 +1,5 @@
 /** These readers find what each view says about the OOM kills of the week, and about what fills a pool. */
+import { unseal } from '../../../src/base/foundation/sealed.ts';
 import type { Answers, Reader } from './question.ts';
 import { answersFor, classify, lineOf } from './reading.ts';
 import { nameOf } from './request-readers.ts';
@@ -28,7 +29,7 @@ export const killsIn = {
     const [, rows] = /^NAMESPACE .* OOM KILLS\n([\s\S]*?)\n\n/m.exec(await screen('review --verbose')) ?? [];
     return { week: rows?.match(/\d+$/gm)?.reduce((sum, count) => sum + Number(count), 0) };
   },
-  reviewJson: ({ review }) => ({ week: review.window?.oomKills?.count ?? undefined }),
+  reviewJson: ({ review }) => ({ week: unseal(review.window?.oomKills?.count) ?? undefined }),
   screen: ({ screen, review }) =>
     answersFor(review.workloads.map(nameOf), async (name) =>
       countIn(await screen(name), /\b(no|\d+) OOM kill/),

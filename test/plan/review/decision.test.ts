@@ -1,3 +1,4 @@
+import { tallyText } from '../../../src/base/foundation/tally.ts';
 import { describe, expect, test } from 'vitest';
 import { quantityOfBytes } from '../../../src/base/foundation/quantity.ts';
 import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
@@ -14,7 +15,7 @@ import { reviewMarkdown, reviewText } from '../../../src/show/cli/review/text.ts
 import { layoutOf } from '../../../src/show/cli/terminal/terminal.ts';
 import { findingList } from '../../../src/show/report/finding-list.ts';
 import { firstChanges } from '../../../src/show/report/first-changes.ts';
-import { groupTotals } from '../../../src/show/report/group-totals.ts';
+import { groupTable, groupTotals } from '../../../src/show/report/group-totals.ts';
 import { reviewHead } from '../../../src/show/report/head.ts';
 import { reviewHtml } from '../../../src/show/report/html.tsx';
 import { moneyText, parsePrice } from '../../../src/show/report/price.ts';
@@ -160,7 +161,7 @@ describe('totals', () => {
   const teamOf = ({ name }: { name: string }) => ({ api: 'blue', cart: 'blue', search: '<b>' })[name];
 
   test('by namespace add up to those of the report, also if rows are folded', () => {
-    expect(groupTotals(reportOf())).toMatchObject([
+    expect(reviewDocument(reportOf(), 0).groups).toMatchObject([
       { name: 'shop', requestedBytes: mi(5072), freedBytes: mi(1922), evictions: 2 },
       { name: 'payments', requestedBytes: mi(2174), addedBytes: mi(1276), evictions: 1 },
     ]);
@@ -336,8 +337,17 @@ describe('the kills of the history', () => {
     expect(windowSection(reportOn(choice)).lines).toContain(`OOM kills: ${wantText}.`);
   });
 
+  test('are a bound in the table of groups, too, if those of a workload are unknown', () => {
+    const report = reportOn({});
+    const workloads = report.workloads.map((one) => ({ ...one, oomKills: one.oomKills || undefined }));
+    const table = groupTable({ ...report, workloads, matching: workloads });
+    const column = table?.columns.find(({ title }) => title === 'OOM kills');
+    const cells = table?.rows.map((row) => [row.name, column?.text(row)]) ?? [];
+    expect(Object.fromEntries(cells)).toEqual({ payments: '?', shop: '≥ 2', training: '1' });
+  });
+
   test('give a namespace without workloads its row', () => {
-    const rows = groupTotals(reportOn({})).map(({ name, oomKills }) => [name, oomKills]);
-    expect(Object.fromEntries(rows)).toEqual({ payments: 0, shop: 2, training: 1 });
+    const rows = groupTotals(reportOn({})).map(({ name, oomKills }) => [name, tallyText(oomKills)]);
+    expect(Object.fromEntries(rows)).toEqual({ payments: '0', shop: '2', training: '1' });
   });
 });

@@ -4,6 +4,7 @@
  */
 // cspell:ignore persistentvolumeclaims
 
+import { unseal } from '../../../src/base/foundation/sealed.ts';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
 import { gi, mi } from '../../../demo/cluster/units.ts';
@@ -172,7 +173,7 @@ async function reviewAt(url: string): Promise<View | undefined> {
   // Only a cut that the whole store doesn't get needs a caveat.
   const hasOtherCut = workloads.some((one) => isCut(one) && stemOf(one) !== 'large');
   const patches = hasOtherCut ? (await session.run(...words, '--patch')).stdout : '';
-  const calm = (['evictions', 'oomKills'] as const).filter((events) => window[events].count === 0);
+  const calm = (['evictions', 'oomKills'] as const).filter((events) => unseal(window[events].count) === 0);
   return {
     workloads,
     capacity: capacity as View['capacity'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mi, minuteMs } from '../../../demo/cluster/units.ts';
+import { hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import { killListOf } from '../../../src/show/answers/incidents/kills.ts';
 import { findKills } from '../../../src/sources/incidents/kill-list.ts';
 import { type KnownKills, knownKillsOf } from '../../../src/sources/incidents/known-kills.ts';
@@ -27,4 +27,14 @@ test('the ledger lists the same kills as a search, which is needed only before i
   await listed(ago(1), knownAt(ago(1)));
   expect(wire.asked).toEqual([]);
   expect(knownAt(ago(1), nowMs + 10 * minuteMs)).toBeUndefined();
+});
+
+test("a list of the week starts at a whole hour, as a workload's count does", async () => {
+  const startMs = Math.floor(ago(168) / hourMs) * hourMs;
+  const restarts = [-20, 10].map((minutes) => ({ atMs: startMs + minutes * minuteMs, reason: 'OOMKilled' as const }));
+  const app = { request: mi(512), limit: mi(512), usage: mi(505), restarts };
+  const { url } = await world([deployed('api-a1-x', [170], app)]);
+  const { backend } = await service(url, nowMs, { 'window.duration': '24h' });
+  const { kills } = await findKills(backend, { sinceMs: startMs + 30 * minuteMs, nowMs: startMs + 168.5 * hourMs });
+  expect(kills).toHaveLength(1);
 });

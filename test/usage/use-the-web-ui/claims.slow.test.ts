@@ -55,7 +55,7 @@ const running = [
 const claims = {
   week: /\b7-day|\b3 days|this week|(?:in|last) 7 days|By day.*(?:, \d+){6}/,
   endCount: /\b(?:\d+|no)\s*(?:OOM kills?|evictions?)\b(?! (?:threshold|of))|Enough memory:/i,
-  exactRank: /#\d|\b[Rr]ank:? \d/,
+  exactRank: /#\d|\b[Rr]ank:? \d|\b\d+(?:st|nd|rd|th)\b(?!(?: of \d+)? at the earliest)/,
   eviction: /\b(?:is|be|are) evicted|Evicted (?:after|once)|(?:Earliest rank|Rank at peak): \d+$/im,
 };
 
@@ -80,7 +80,7 @@ const views: Readonly<Record<string, readonly string[]>> = {
   'nodes/*': ['nodes/n1', 'nodes/n1?basis=peak', 'nodes/n1?at=-2h'],
   'nodes/*/*': ['nodes/n1/simulate?extra-pod-usage=2Gi'],
   pods: ['pods', 'pods?basis=peak'],
-  'pods/*/*': running.map(({ name }) => `pods/shop/${name}`),
+  'pods/*/*': [...running, killed].map(({ name }) => `pods/shop/${name}`),
   workloads: ['workloads'],
   'workloads/*/*': ['cart', 'index', 'api', 'search'].map((name) => `workloads/shop/${name}`),
   capacity: ['capacity'],
@@ -171,6 +171,20 @@ function textOf(page: Page): Promise<string> {
   });
 }
 
+async function csvCells(url: string, workload: string): Promise<Record<string, string | undefined>> {
+  const text = await (await fetch(`${url}/api/v1/workloads?format=csv&workload=${workload}`)).text();
+  const [names = [], cells = []] = text.split('\n').map((line) => line.split(/,(?=(?:[^"]*"[^"]*")*[^"]*$)/));
+  return Object.fromEntries(names.map((name, i) => [name, cells[i]]));
+}
+
+/** The lines of a download, without the markup of a report. */
+async function downloaded(url: string, format: string): Promise<string[]> {
+  const response = await fetch(`${url}/api/v1/workloads?format=${format}`);
+  expect(response.status).toBe(200);
+  const text = await response.text();
+  return text.replace(/<style>.*?<\/style>/s, '').replaceAll(/<\/(?:p|li|t[dh]|h\d|div)>/g, '\n').replaceAll(/<[^>]+>/g, '').split('\n');
+}
+
 test('the walk has every route of the page', () => {
   const app = readFileSync(new URL('../../../src/show/web/app.tsx', import.meta.url), 'utf8');
   const routes = [...app.matchAll(/\['([\w/*]+)', \w+Page\]/g)].map(([, route]) => route);
@@ -189,10 +203,25 @@ describe.each(states)('with $name', ({ lacks, instead }) => {
     const lines: string[] = [];
     for (const view of Object.values(views).flat())
       lines.push(...(await visit(`#/${view}`)).split('\n').map((line) => `${view}: ${line}`));
+    for (const format of ['html', 'patch'])
+      lines.push(...(await downloaded(service.url, format)).map((line) => `${format}: ${line}`));
     expect(lines.filter((line) => claims[lacks].test(line))).toEqual([]);
     const text = lines.join('\n');
     expect(text).toMatch(instead);
     for (const [name, claim] of Object.entries(claims)) if (name !== lacks) expect(text).toMatch(claim);
+  });
+
+  test.runIf(lacks === 'exactRank')('a step and the CSV mark a rank as a bound', async () => {
+    const { visit } = await openVisitor(service.url);
+    expect(await visit('#/pods/shop/index-7c9d5f6b8-m4qzd')).toContain('instead of 1st at the earliest');
+    expect(await csvCells(service.url, 'index')).toMatchObject({ rank: '1', rankIsLowerBound: 'true' });
+  });
+
+  test.runIf(lacks === 'endCount')('a pod that is gone, the report and the CSV have unknown kills', async () => {
+    const { visit } = await openVisitor(service.url);
+    expect(await visit(`#/pods/shop/${killed.name}`)).toContain('OOM kills are unknown');
+    expect((await downloaded(service.url, 'html')).join('\n')).toContain('OOM kills: unknown');
+    expect(await csvCells(service.url, 'cart')).toMatchObject({ oomKills: '' });
   });
 
   if (lacks !== 'week') return;

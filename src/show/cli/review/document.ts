@@ -95,7 +95,11 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       ? capacityRows(review.capacity, review.windowSeconds ?? 0, { unchecked: review.unchecked })
       : null,
     teamLabel: review.teamLabel ?? null,
-    groups: groupTotals(review),
+    groups: groupTotals(review).map((row) => ({
+      ...row,
+      evictions: row.evictions.count,
+      oomKills: row.oomKills.count,
+    })),
     costs: price === undefined ? null : { ...price, ...costsOf(review.matching ?? workloads, price, review) },
     tradeOff: review.tradeOff ?? null,
     trend: review.trend ?? null,

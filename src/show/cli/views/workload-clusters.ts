@@ -1,6 +1,7 @@
 /** One workload in several clusters, side by side. */
 
 import { sortBy } from '../../../base/foundation/sort.ts';
+import { tallyOf, tallyText } from '../../../base/foundation/tally.ts';
 import { summaryOfPod } from '../../../explain/advice/remedies/covering-request.ts';
 import { requestRatioText, workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { kubectl } from '../../../explain/commands/spelling.ts';
@@ -45,7 +46,7 @@ export function clustersText({ name, summaries, snapshot }: ClustersFacts, layou
     title: 'OOM KILLS',
     shortTitle: 'KILLS',
     align: 'right',
-    text: ({ oomKills }) => String(oomKills ?? '?'),
+    text: ({ oomKills }) => tallyText(tallyOf(oomKills)),
   };
   const columns: readonly Column<Row>[] = [
     { title: 'CLUSTER', isName: true, text: ({ summary }) => summary.workload.cluster || '(none)' },

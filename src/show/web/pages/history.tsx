@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { nounFor, tallyOf, tallyPhrase } from '../../../base/foundation/tally.ts';
 import { parseDurationMs } from '../../../base/foundation/time.ts';
 import { capitalized, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { spanText } from '../../../explain/dangers/wording.ts';
@@ -13,7 +14,6 @@ import { IncidentRow } from '../parts/incident-row.tsx';
 import { type Ends, type Incident, incidentsOf, isDated } from '../parts/incidents.ts';
 import { PageHead, Sentences } from '../parts/layout.tsx';
 import { useNowMs } from '../parts/time.tsx';
-import { totalText } from '../parts/week.ts';
 import { useResource } from '../service.tsx';
 
 const rowsAtOnce = 30;
@@ -42,11 +42,9 @@ export function HistoryPage({ address }: { readonly address: Address }) {
   const tallies = [
     { noun: 'eviction', total: evictionTotal, list: evicted.data },
     { noun: 'OOM kill', total: ends.kills.length, list: killed.data },
-  ].flatMap(({ noun, total, list }) =>
-    list ? { noun: total === 1 ? noun : `${noun}s`, text: totalText(total, !list.isCollected) } : [],
-  );
-  const found = tallies.flatMap(({ noun, text }) => (text === null ? [] : `${text} ${noun}`));
-  const unknown = tallies.flatMap(({ noun, text }) => (text === null ? noun : []));
+  ].flatMap(({ noun, total, list }) => (list ? { noun, tally: tallyOf(total, !list.isCollected) } : []));
+  const found = tallies.flatMap(({ noun, tally }) => (tally.count === null ? [] : tallyPhrase(tally, noun)));
+  const unknown = tallies.flatMap(({ noun, tally }) => (tally.count === null ? nounFor(tally, noun) : []));
   const caveats = new Set([evicted, killed].flatMap(({ data }) => data?.caveats ?? []));
   return (
     <>

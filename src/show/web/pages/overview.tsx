@@ -1,3 +1,4 @@
+import { nounFor, tallyOf, tallyPhrase, tallyText } from '../../../base/foundation/tally.ts';
 import type { DangerList } from '../../answers/incidents/dangers.ts';
 import type { NodeList } from '../../answers/nodes/nodes.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
@@ -8,7 +9,7 @@ import { Figure } from '../parts/figure.tsx';
 import { Absent, Answer, PageHead } from '../parts/layout.tsx';
 import { NodeGrid } from '../parts/node-grid.tsx';
 import { DayBars, Timeline } from '../parts/timeline.tsx';
-import { totalText, useWeek, type WeekOfEnds } from '../parts/week.ts';
+import { useWeek, type WeekOfEnds } from '../parts/week.ts';
 import { useResource } from '../service.tsx';
 import { OverviewRequests } from './overview-requests.tsx';
 
@@ -34,16 +35,20 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
   const atRisk = soon + anyTime;
   const history = viewAddress('evictions', { cluster });
   const ended = (noun: string, { data: ends, error, isPartial }: WeekOfEnds, tone: string) => {
-    const total = ends?.reduce((sum, { count }) => sum + count, 0);
-    const value = total === undefined ? (error ? null : '…') : totalText(total, isPartial);
+    const total = tallyOf(
+      ends?.reduce((sum, { count }) => sum + count, 0),
+      isPartial,
+    );
+    const isLoading = ends === undefined && error === undefined;
+    const isUnknown = total.count === null && !isLoading;
     const period = week.period ? ` in ${week.period}` : '';
     return (
       <Figure
-        value={value ?? '?'}
-        label={value === null ? `${noun}s are unknown` : `${noun}${total === 1 ? '' : 's'}${period}`}
+        value={isLoading ? '…' : tallyText(total)}
+        label={isUnknown ? tallyPhrase(total, noun) : `${nounFor(total, noun)}${period}`}
         href={history}
       >
-        {ends && value !== null && <DayBars ends={ends} week={week} tone={tone} />}
+        {ends && !isUnknown && <DayBars ends={ends} week={week} tone={tone} />}
       </Figure>
     );
   };

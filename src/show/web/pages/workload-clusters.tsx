@@ -3,6 +3,7 @@
 import type { ComponentChildren } from 'preact';
 import { formatAmount } from '../../../base/foundation/byte-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
+import { tallyOf, tallyText } from '../../../base/foundation/tally.ts';
 import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import { shortStepText } from '../../answers/workloads/workload-lead.ts';
 import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
@@ -39,7 +40,7 @@ const columns: readonly Column<WorkloadRow>[] = [
       </>
     ),
   },
-  { label: 'OOM kills', kind: 'number', cell: ({ oomKills }) => oomKills ?? '?' },
+  { label: 'OOM kills', kind: 'number', cell: ({ oomKills }) => tallyText(tallyOf(oomKills)) },
   { label: 'Step', kind: 'long', cell: (row) => shortStepText(row) },
 ];
 

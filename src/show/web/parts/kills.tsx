@@ -1,13 +1,14 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { capitalized, count } from '../../../base/foundation/words.ts';
+import { tallyOf, tallyPhrase } from '../../../base/foundation/tally.ts';
+import { capitalized } from '../../../base/foundation/words.ts';
 import { killCauseNames } from '../../../explain/advice/words/kill-wording.ts';
 import type { KillLead } from '../../answers/incidents/kill-lead.ts';
 import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { momentBefore } from './incidents.ts';
-import { Absent, Fold, Sentences } from './layout.tsx';
+import { Absent, Fold, Notice, Sentences } from './layout.tsx';
 import { NodeLink, PodLink } from './names.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
@@ -20,6 +21,9 @@ interface KillChoice {
   readonly name: string;
 }
 
+const killsPhrase = ({ kills, isCollected }: KillList): string =>
+  tallyPhrase(tallyOf(kills.length, !isCollected), 'OOM kill');
+
 /** The OOM kills of one pod or workload. It renders nothing if there were none. */
 export function Kills(choice: KillChoice) {
   const { data, error } = useResource<KillList>(apiPath(['kills'], { ...choice }));
@@ -27,7 +31,7 @@ export function Kills(choice: KillChoice) {
   const { kills, caveats } = data;
   if (kills.length === 0) return null;
   return (
-    <Fold title={count(kills.length, 'OOM kill')} isFolded>
+    <Fold title={killsPhrase(data)} isFolded>
       <p>Last kill: {kills[0]?.reason}</p>
       <KillTable kills={kills} />
       <Sentences sentences={caveats} />
@@ -86,15 +90,18 @@ export function LastKill({ cluster, namespace, name, owner }: KillChoice & { rea
   );
 }
 
-/** Leads from a pod that is gone to its last kill. */
+/** Leads from a pod that is gone to its last kill, or says that its kills are unknown. */
 export function KilledPod({
-  list: { kills, lead },
+  list,
   name,
 }: {
   readonly list: KillList;
   readonly name: string;
 }): ComponentChildren {
+  const { kills, lead, isCollected, caveats } = list;
   const [last] = kills;
+  if (last === undefined && !isCollected)
+    return <Notice tone="warning">{[`${killsPhrase(list)}.`, ...caveats].join(' ')}</Notice>;
   // The name of a workload finds kills too.
   if (last?.pod !== name || lead === undefined) return null;
   const { cluster, namespace } = last;

@@ -8,7 +8,6 @@ import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
 import { apiPath } from '../address.ts';
 import { useResource } from '../service.tsx';
-import { wholeText } from './amount.tsx';
 import { isDated } from './incidents.ts';
 
 export const weekDays = 7;
@@ -16,12 +15,6 @@ export const weekDays = 7;
 /** How far back the store answered a search for a week of kills. */
 export function periodOfKills({ dataSeconds }: KillList): string {
   return spanText(dataSeconds ? 1000 * dataSeconds : weekDays * dayMs);
-}
-
-/** Returns `3`, or `≥ 3` if there may be more. Null stands for unknown: without the series, finding none proves nothing. */
-export function totalText(total: number, isPartial = false): string | null {
-  if (!isPartial) return wholeText(total);
-  return total === 0 ? null : `≥ ${wholeText(total)}`;
 }
 
 export interface End {

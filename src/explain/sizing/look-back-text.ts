@@ -1,7 +1,8 @@
 /** What views say about the weeks before the window. */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
-import { formatDate, hourMs } from '../../base/foundation/time.ts';
+import { peakText } from '../../base/foundation/peak.ts';
+import { hourMs } from '../../base/foundation/time.ts';
 import { count } from '../../base/foundation/words.ts';
 import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { ExceptedFacts } from './gate.ts';
@@ -12,9 +13,10 @@ type Looked = Pick<SizingFacts, 'lookBack' | 'hourly'> & Pick<ExceptedFacts, 'ex
 /** Such as `3400Mi on 2026-12-18`. */
 export function earlierPeakText({ peakBytes = 0, atMs = 0, cluster, isOfKill, killBytes }: LookBack): string {
   const place = cluster === undefined ? '' : cluster === '' ? ', without a cluster label' : ` in ${cluster}`;
-  const amount = formatMebibytes(peakBytes);
+  const format = (bytes: number): string =>
+    isOfKill ? `up to ${formatMebibytes(bytes)} in an OOM kill` : formatMebibytes(bytes);
   const other = killBytes && !isOfKill ? ` (and up to ${formatMebibytes(killBytes)} in an OOM kill)` : '';
-  return `${isOfKill ? `up to ${amount} in an OOM kill` : amount} on ${formatDate(atMs)}${place}${other}`;
+  return `${peakText({ bytes: peakBytes, atMs }, format)}${place}${other}`;
 }
 
 /** Such as `4700Mi on 2026-12-30, over its request of 2048Mi`, for a job that had no run in the window. */
@@ -29,7 +31,7 @@ export function lastRunText({
     requestBytes && lastPeakBytes > requestBytes
       ? `, over its request of ${formatMebibytes(requestBytes)}`
       : '';
-  return `${formatMebibytes(lastPeakBytes)} on ${formatDate((lastHour - 1) * hourMs)}${over}`;
+  return `${peakText({ bytes: lastPeakBytes, atMs: (lastHour - 1) * hourMs }, formatMebibytes)}${over}`;
 }
 
 /** Names the earlier peak if it decides the recommended amount. */

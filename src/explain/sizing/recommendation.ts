@@ -54,6 +54,12 @@ export const abstentions = {
   ignored: 'ignored in the settings',
 } as const satisfies Record<Abstention, string>;
 
+/** Why a workload has no recommendation. A peak that is too small to count is still known, and views name it. */
+export function abstentionText(abstention: Abstention, { hourly }: Pick<SizingFacts, 'hourly'>): string {
+  const isTooSmall = abstention === 'no_data' && hourly !== undefined;
+  return isTooSmall ? 'it used less than 1Mi, which is too little to size' : abstentions[abstention];
+}
+
 /** What determines a recommended request other than peak + margin. */
 export const requestSetters = {
   minimum: 'minimum',

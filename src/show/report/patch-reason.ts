@@ -1,6 +1,7 @@
 /** The first comment of a patch, which says why it is worth a restart. */
 
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { peakText } from '../../base/foundation/peak.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
 import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
@@ -24,7 +25,7 @@ export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined
     overheadBytes > 0 && `That includes the pod's overhead of ${formatMebibytes(overheadBytes)}.`,
     (!fewPods || oomKills > 0) &&
       hourly &&
-      `It peaked at ${formatMebibytes(hourly.peakBytes)}${exceptSkippedDays(change.review)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
+      `It peaked at ${peakText({ bytes: hourly.peakBytes, dataHours: hourly.spanHours }, formatMebibytes)}${exceptSkippedDays(change.review)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
     fewPods && `${fewPods}.`,
     isCut && coverageText(change.review),
     isCut && `This frees ${sumsOf([change.patchedChangeBytes]).freed} in ${countedPodsText(change.review)}.`,

@@ -1,7 +1,7 @@
-import { tallyText } from '../../../src/base/foundation/tally.ts';
 import { describe, expect, test } from 'vitest';
 import { quantityOfBytes } from '../../../src/base/foundation/quantity.ts';
 import { finishAtOnce } from '../../../src/base/foundation/steps.ts';
+import { tallyText } from '../../../src/base/foundation/tally.ts';
 import { planProtection } from '../../../src/explain/advice/planner/protection.ts';
 import { chooseWorkloads } from '../../../src/plan/review/choice.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';

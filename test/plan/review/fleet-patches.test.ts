@@ -19,7 +19,9 @@ describe.each([undefined, 'us'])('a patch with the selected cluster %s', (select
     const { text, resources } = patchesOf(sampleFleet(bothTooHigh, selected));
     expect(resources).toEqual(requests('1725Mi'));
     expect(text).toContain('# Measured in eu and us.');
-    expect(text).toContain('Lowers us/shop/Deployment/api from 4096Mi to 1725Mi. It peaked at 600Mi.');
+    expect(text).toContain(
+      'Lowers us/shop/Deployment/api from 4096Mi to 1725Mi. It peaked at 600Mi in 7 days of data.',
+    );
   });
 
   it('is left out if another cluster needs the request', () => {

@@ -36,7 +36,7 @@ function meshed(appMi: number, proxyMi: number): PodSpec {
 
 test('says why it is worth a restart, and names no victims', () => {
   expect(patchesOf('Deployment', app(200)).match(/^#.*/gm)).toEqual([
-    '# Raises default/Deployment/api from 200Mi to 1150Mi. It peaked at 1000Mi. The pool has room for its pod.',
+    '# Raises default/Deployment/api from 200Mi to 1150Mi. It peaked at 1000Mi in 7 days of data. The pool has room for its pod.',
     '# Merge this into its manifest, or use it as a patch for kustomize.',
   ]);
 });

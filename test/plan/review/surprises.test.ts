@@ -15,6 +15,7 @@ import { reviewPatches } from '../../../src/show/report/patch.ts';
 import type { Report } from '../../../src/show/report/report.ts';
 import { unlistedAlerts } from '../../../src/show/report/unlisted-alerts.ts';
 import { alertCandidates } from '../../../src/show/service/metrics/ratio-conditions.ts';
+import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { sample } from '../rehearsal/sample-pools.ts';
 import { killed, samplePlan } from './sample-plan.ts';
 import { app, mi, settings } from './sample-review.ts';
@@ -107,9 +108,32 @@ test.each([
 test('says that the time over a lowered request leaves out what the earlier one covered', () => {
   const hourly = { uncoveredRatio: 0.02, excessTimeRatio: 0.02 };
   const { snapshot } = samplePlan({ api: { request: 256, peak: 640, hourly } });
-  expect(snapshot.workloads.map((summary) => usageText(workloadFigures(summary, snapshot)))).toEqual([
+  expect(
+    snapshot.workloads.map((summary) =>
+      usageText(workloadFigures(summary, snapshot), snapshot.windowSeconds),
+    ),
+  ).toEqual([
     expect.stringContaining('2% of the time, not counting the hours that an earlier request covered'),
   ]);
+});
+
+test.each([
+  [7 * 86_400, 'It peaked at 128Mi in the last 7 days, 50% of its request.'],
+  [30 * 3600, 'It peaked at 128Mi in the last 30 hours, 50% of its request.'],
+])('names the period of a peak, with %d seconds of data', (seconds, want) => {
+  expect(usageText({ peakBytes: 2 ** 27, requestBytes: 2 ** 28 }, seconds)).toBe(want);
+});
+
+test('does not call a peak below 1Mi unknown', () => {
+  const pods = ['tiny', 'ghost'].map((name) =>
+    podOf({ name, usageBytes: name === 'tiny' ? 100 : undefined }),
+  );
+  const snapshot = snapshotOf([nodeOf({ pods })], { peaks: { tiny: 350_000 } });
+  const rows = snapshot.workloads.map((summary) => workloadFigures(summary, snapshot));
+  expect(Object.fromEntries(rows.map((row) => [row.workload, row.noRecommendation]))).toEqual({
+    tiny: 'it used less than 1Mi, which is too little to size',
+    ghost: 'no memory usage is known',
+  });
 });
 
 test('only commands of evictrank repeat the settings, and none repeats a secret', () => {

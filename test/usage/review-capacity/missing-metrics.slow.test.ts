@@ -4,11 +4,11 @@
  */
 // cspell:ignore persistentvolumeclaims
 
-import { unseal } from '../../../src/base/foundation/sealed.ts';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
 import { gi, mi } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
+import { unseal } from '../../../src/base/foundation/sealed.ts';
 import { sentences } from '../../../src/base/foundation/words.ts';
 import { allOfObjects, factCatalogue } from '../../../src/rank/inputs/facts/catalogue.ts';
 import type { FactRow } from '../../../src/rank/inputs/facts/rows.ts';

@@ -122,7 +122,9 @@ test('peaks and ratios stay as they were measured', async () => {
   expect(peaks(skipping)).toEqual(peaks(plain));
   expect(await run('review', ...skips)).toMatch(/shop\/recent +6144Mi +→ \d+Mi +85%/);
   expect(await run('pods', '-o', 'json', ...skips)).toBe(await run('pods', '-o', 'json'));
-  expect(await run('shop/recent', ...skips)).toContain('It peaked at 5200Mi, 85% of its request.');
+  expect(await run('shop/recent', ...skips)).toContain(
+    'It peaked at 5200Mi in the last 7 days, 85% of its request.',
+  );
 });
 
 test('a snapshot lowers nothing once its skipped days count again', async () => {

@@ -30,11 +30,17 @@ test('the ledger lists the same kills as a search, which is needed only before i
 });
 
 test("a list of the week starts at a whole hour, as a workload's count does", async () => {
-  const startMs = Math.floor(ago(168) / hourMs) * hourMs;
-  const restarts = [-20, 10].map((minutes) => ({ atMs: startMs + minutes * minuteMs, reason: 'OOMKilled' as const }));
+  const startMs = Math.floor(ago(30) / hourMs) * hourMs;
+  const restarts = [-20, 10].map((minutes) => ({
+    atMs: startMs + minutes * minuteMs,
+    reason: 'OOMKilled' as const,
+  }));
   const app = { request: mi(512), limit: mi(512), usage: mi(505), restarts };
-  const { url } = await world([deployed('api-a1-x', [170], app)]);
+  const { url } = await world([deployed('api-a1-x', [99], app)]);
   const { backend } = await service(url, nowMs, { 'window.duration': '24h' });
-  const { kills } = await findKills(backend, { sinceMs: startMs + 30 * minuteMs, nowMs: startMs + 168.5 * hourMs });
+  const { kills } = await findKills(backend, {
+    sinceMs: startMs + 30 * minuteMs,
+    nowMs: startMs + 168.5 * hourMs,
+  });
   expect(kills).toHaveLength(1);
 });

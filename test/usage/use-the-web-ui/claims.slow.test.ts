@@ -182,7 +182,11 @@ async function downloaded(url: string, format: string): Promise<string[]> {
   const response = await fetch(`${url}/api/v1/workloads?format=${format}`);
   expect(response.status).toBe(200);
   const text = await response.text();
-  return text.replace(/<style>.*?<\/style>/s, '').replaceAll(/<\/(?:p|li|t[dh]|h\d|div)>/g, '\n').replaceAll(/<[^>]+>/g, '').split('\n');
+  return text
+    .replace(/<style>.*?<\/style>/s, '')
+    .replaceAll(/<\/(?:p|li|t[dh]|h\d|div)>/g, '\n')
+    .replaceAll(/<[^>]+>/g, '')
+    .split('\n');
 }
 
 test('the walk has every route of the page', () => {
@@ -217,12 +221,15 @@ describe.each(states)('with $name', ({ lacks, instead }) => {
     expect(await csvCells(service.url, 'index')).toMatchObject({ rank: '1', rankIsLowerBound: 'true' });
   });
 
-  test.runIf(lacks === 'endCount')('a pod that is gone, the report and the CSV have unknown kills', async () => {
-    const { visit } = await openVisitor(service.url);
-    expect(await visit(`#/pods/shop/${killed.name}`)).toContain('OOM kills are unknown');
-    expect((await downloaded(service.url, 'html')).join('\n')).toContain('OOM kills: unknown');
-    expect(await csvCells(service.url, 'cart')).toMatchObject({ oomKills: '' });
-  });
+  test.runIf(lacks === 'endCount')(
+    'a pod that is gone, the report and the CSV have unknown kills',
+    async () => {
+      const { visit } = await openVisitor(service.url);
+      expect(await visit(`#/pods/shop/${killed.name}`)).toContain('OOM kills are unknown');
+      expect((await downloaded(service.url, 'html')).join('\n')).toContain('OOM kills: unknown');
+      expect(await csvCells(service.url, 'cart')).toMatchObject({ oomKills: '' });
+    },
+  );
 
   if (lacks !== 'week') return;
   test('a verdict waits for the kills, and leaving its page cancels that request', async () => {

@@ -7,7 +7,7 @@ import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { ownerQuestion, questionText } from '../../sizing/owner-question.ts';
 import { advisedChange, ordinaryEntry, type PlanEntry } from '../../sizing/plan-entry.ts';
-import { abstentions } from '../../sizing/recommendation.ts';
+import { abstentionText } from '../../sizing/recommendation.ts';
 import { type Action, applyPatch } from '../remedies/commands.ts';
 import { summaryOfPod } from '../remedies/covering-request.ts';
 import { noteFor, reviewStep } from '../remedies/review-step.ts';
@@ -50,9 +50,9 @@ export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedR
   return { entry, requestBytes: entry?.raiseByHandBytes, refusal: noteFor(reason, snapshot) };
 }
 
-function reasonToStay({ abstention }: WorkloadSummary): string {
+function reasonToStay({ abstention, hourly }: WorkloadSummary): string {
   return abstention
-    ? `no request is recommended: ${abstentions[abstention]}`
+    ? `no request is recommended: ${abstentionText(abstention, { hourly })}`
     : 'the review advises no higher request for its workload';
 }
 

@@ -1,6 +1,7 @@
 /** What the command and the page say first about a workload. */
 
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
+import { peakText } from '../../../base/foundation/peak.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
@@ -40,17 +41,14 @@ export function smallChangeText(row: LeadFigures): string | undefined {
   return `A change to the recommended ${formatMebibytes(bytes)} is not worth a restart.`;
 }
 
-export function usageText({
-  peakBytes,
-  requestBytes,
-  excessTimeRatio,
-  timeOverRequestRatio,
-  hadOtherRequests,
-  lastRun,
-}: LeadFigures): string {
+/** @param lastSeconds is the period of the peak. */
+export function usageText(
+  { peakBytes, requestBytes, excessTimeRatio, timeOverRequestRatio, hadOtherRequests, lastRun }: LeadFigures,
+  lastSeconds: number,
+): string {
   if (typeof peakBytes !== 'number')
     return lastRun ? `Its last run peaked at ${lastRun}.` : 'Its peak is unknown.';
-  const peak = formatAmount(peakBytes);
+  const peak = peakText({ bytes: peakBytes, lastSeconds });
   if (!requestBytes) return `It peaked at ${peak}.`;
   const over =
     peakBytes > requestBytes &&

@@ -10,7 +10,7 @@ import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { decidingPeakOf, lastRunText } from '../../../explain/sizing/look-back-text.ts';
 import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
-import { abstentions, confidences } from '../../../explain/sizing/recommendation.ts';
+import { abstentionText, confidences } from '../../../explain/sizing/recommendation.ts';
 import { plannedFindings } from '../../../plan/review/planned-findings.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../plan/review/review.ts';
 import { sizingSettings } from '../../../plan/review/sizing-settings.ts';
@@ -359,7 +359,7 @@ export function workloadFigures(
     noRecommendation:
       abstention === 'history_unread' && !isHistoryKnown(snapshot)
         ? historyProgress(snapshot.windowCoverageRatio)
-        : abstention && abstentions[abstention],
+        : abstention && abstentionText(abstention, summary),
     confidence: summary.confidence,
     excessTimeRatio: hourly?.excessTimeRatio,
     team: teamOf(snapshot, workload),

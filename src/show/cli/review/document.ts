@@ -5,7 +5,7 @@ import { formatDate } from '../../../base/foundation/time.ts';
 import { rankFields } from '../../../base/kubelet/place.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { measuredPeakBytes } from '../../../explain/sizing/hourly-peaks.ts';
-import { abstentions } from '../../../explain/sizing/recommendation.ts';
+import { abstentionText } from '../../../explain/sizing/recommendation.ts';
 import type { NodePool } from '../../../plan/placement/node-pools.ts';
 import type { ScopedReview } from '../../../plan/review/choice.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
@@ -44,8 +44,8 @@ const fields = {
   setBy: ({ recommendation: one }) => (one.abstention === undefined ? (one.setBy ?? null) : null),
   confidence: ({ confidence }) => confidence ?? null,
   observedHours: ({ hourly }) => hourly?.observedHours ?? 0,
-  noRecommendation: ({ recommendation: { abstention } }) =>
-    abstention === undefined ? null : abstentions[abstention],
+  noRecommendation: ({ recommendation: { abstention }, hourly }) =>
+    abstention === undefined ? null : abstentionText(abstention, { hourly }),
   /** The change for all replicas together. It is negative if memory is freed. */
   changeBytes: (review) => amountsOf(review).changeBytes ?? null,
   evictedAfterBytes: ({ evictedAfter }) => evictedAfter.atLeast ?? null,

@@ -149,7 +149,7 @@ function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layo
   const headline = advice?.requestBytes
     ? advice.step
     : (question?.step ?? `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`);
-  const usage = question?.why ?? usageText(figures);
+  const usage = question?.why ?? usageText(figures, periodSeconds(snapshot));
   return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usage, layout)];
 }
 

@@ -6,6 +6,7 @@ import { count, sentences } from '../../../base/foundation/words.ts';
 import { lowConfidenceText } from '../../../explain/advice/words/peak-name.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
+import { periodSeconds } from '../../../rank/ranking/window-coverage.ts';
 import type { KillList } from '../../answers/incidents/kills.ts';
 import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import type { PodList } from '../../answers/pods/pods.ts';
@@ -161,6 +162,7 @@ function Workload({
   readonly kills: Resource<KillList>;
 }): ComponentChildren {
   const killed = kills.data;
+  const served = useService().status?.data;
   const { cluster, namespace } = row;
   const podFilter = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
   const { data: list, error } = useResource<PodList>(
@@ -186,7 +188,7 @@ function Workload({
   // A question for the owner already names the peak and the step, so neither is repeated.
   const isQuestion = !step && !!advice?.answers;
   const usage = sentences(
-    !isQuestion && usageText(row),
+    !isQuestion && !!served && usageText(row, periodSeconds(served)),
     !advice && smallChangeText(row),
     smallerPodText(row),
     nearLimit,

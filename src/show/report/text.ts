@@ -28,6 +28,7 @@ import { nameOf } from '../../plan/review/review.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
 import { urgencyOf } from '../../plan/review/workload-findings.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
+import { onlyKernelKills } from '../../rank/ranking/memory-eviction.ts';
 import type { TextColumn } from '../answers/text-column.ts';
 
 function mebibytes(bytes: number | undefined): string {
@@ -117,6 +118,13 @@ function adviceColumn(review: ScopedReview): TextColumn<WorkloadReview> {
   };
 }
 
+const distanceColumn: TextColumn<WorkloadReview> = {
+  title: 'Evicted after',
+  align: 'right',
+  dropOrder: 4,
+  text: ({ evictedAfter }) => distanceText(evictedAfter, formatMebibytes),
+};
+
 /** A narrow terminal never omits the request, the ratio or the new request. A snapshot has no plan, and so no status. */
 export function columnsOf(review: ScopedReview): readonly TextColumn<WorkloadReview>[] {
   return [
@@ -134,12 +142,7 @@ export function columnsOf(review: ScopedReview): readonly TextColumn<WorkloadRev
     },
     adviceColumn(review),
     { title: 'Change', align: 'right', dropOrder: 10, text: (row) => changeCell(row, review) },
-    {
-      title: 'Evicted after',
-      align: 'right',
-      dropOrder: 4,
-      text: ({ evictedAfter }) => distanceText(evictedAfter, formatMebibytes),
-    },
+    ...(onlyKernelKills(review.rankedNodes) ? [] : [distanceColumn]),
     { title: 'Class', dropOrder: 3, text: classText },
     { title: 'Confidence', dropOrder: 5, text: ({ confidence }) => confidence ?? '' },
     ...(review.source === 'snapshot' ? [] : [statusColumn(review)]),

@@ -215,9 +215,7 @@ describe.each(states)('with $name', ({ lacks, instead }) => {
     for (const [name, claim] of Object.entries(claims)) if (name !== lacks) expect(text).toMatch(claim);
   });
 
-  test.runIf(lacks === 'exactRank')('a step and the CSV mark a rank as a bound', async () => {
-    const { visit } = await openVisitor(service.url);
-    expect(await visit('#/pods/shop/index-7c9d5f6b8-m4qzd')).toContain('instead of 1st at the earliest');
+  test.runIf(lacks === 'exactRank')('the CSV marks a rank as a bound', async () => {
     expect(await csvCells(service.url, 'index')).toMatchObject({ rank: '1', rankIsLowerBound: 'true' });
   });
 

@@ -16,7 +16,10 @@ interface PodAnswers {
   readonly holding: readonly HourlySeries[];
 }
 
-interface SteadyPod extends HourlySeries {
+interface SteadyPod {
+  readonly labels: Labels;
+  /** By hour, the bits of the instants at which it held its requests. */
+  readonly instants: ReadonlyMap<number, number>;
   /** By resource. */
   readonly requests: ReadonlyMap<string, number>;
 }
@@ -35,9 +38,16 @@ export function* steadyRequests(
   for (const [pod, own] of partsOf)
     if (!isSteady(own, listingsOf.get(pod) ?? [], keys)) changed.add(nameOf(own[0] as Sample));
   yield;
-  const steady = holding
-    .filter((pod) => !changed.has(nameOf(pod)))
-    .map((pod) => ({ ...pod, requests: requestsOn(pod.labels, partsOf.get(podOf(pod)) ?? [], keys) }));
+  const unchanged = holding.filter((pod) => !changed.has(nameOf(pod)));
+  const onNodes = Map.groupBy(unchanged, (pod) => joinKey(podOf(pod), pod.labels[keys.node]));
+  const steady = [...onNodes.values()].map((own) => {
+    const { labels } = own[0] as HourlySeries;
+    const instants = new Map<number, number>();
+    for (const { hours, values } of own)
+      for (const [i, hour] of hours.entries())
+        instants.set(hour, (instants.get(hour) ?? 0) | (values[i] ?? 0));
+    return { labels, instants, requests: requestsOn(labels, partsOf.get(podOf({ labels })) ?? [], keys) };
+  });
   return { steady, changed: [...changed] };
 }
 
@@ -114,13 +124,13 @@ export function* sumOnNodes(
     const sum = sumOf(labels, labels.resource ?? '');
     for (const [i, atMs] of ownMs.entries()) add(sum, atMs, values[i] as number);
   }
-  for (const [place, { labels, hours, values, requests }] of steady.entries()) {
+  for (const [place, { labels, instants, requests }] of steady.entries()) {
     if (place % 100 === 0) yield;
     for (const [resource, amount] of requests) {
       const sum = sumOf(labels, resource);
-      for (const [i, hour] of hours.entries())
+      for (const [hour, bits] of instants)
         for (let atMs = hour * hourMs; atMs > (hour - 1) * hourMs; atMs -= stepMs)
-          if (hasInstant(values[i] as number, atMs, stepMs)) add(sum, atMs, amount);
+          if (hasInstant(bits, atMs, stepMs)) add(sum, atMs, amount);
     }
   }
   return [...sums.values()].map(({ labels, values }) => ({

@@ -13,7 +13,6 @@ import { withLabel } from '../../../base/prometheus/promql.ts';
 import { specQuery } from '../ledger/spec-inputs.ts';
 import {
   allocatableQuery,
-  containerRequests,
   hostsQuery,
   nodeUsageSources,
   schedulerRequests,
@@ -61,7 +60,10 @@ function ofPods(scope: QueryScope): string {
     series(scope, 'kube_pod_container_status_restarts_total'),
     series(scope, 'kube_pod_container_status_terminated_reason', 'reason!="Completed"'),
     series(scope, 'kube_pod_created'),
+    series(scope, 'kube_pod_container_resource_requests', 'resource!="memory"'),
+    series(scope, 'kube_pod_init_container_resource_requests', 'resource!="memory"'),
     series(scope, 'kube_pod_status_phase', 'phase="Running"'),
+    series(scope, 'kube_pod_status_phase', 'phase=~"Succeeded|Failed"'),
     series(scope, 'kube_pod_status_qos_class', 'qos_class="Burstable"'),
   ]);
 }
@@ -91,7 +93,6 @@ function probesOf({ usage, share }: DigestQuestion): readonly Probe[] {
     { exporter: 'ksm', text: (scope) => `count(${series(scope, 'kube_pod_info')})` },
     ofShare('cadvisor', share, (scope) => `sum(${containerSeries(scope)})`),
     ofShare('ksm', share, ofPods),
-    ofShare('ksm', share, (scope) => sumsOf([containerRequests(scope)])),
     ofShare('scheduler', share, (scope) => sumsOf([schedulerRequests(scope)])),
     { exporter: 'ksm', text: ofNodes },
   ];

@@ -28,7 +28,7 @@ export const runningInstants: HourlyQuery = {
   text(scope, range) {
     const { cluster, namespace, pod } = scope.labels.ksm;
     // A downsampled store answers with averages, and a fraction would set the bits of other instants.
-    const isRunning = `ceil(${series(scope, 'kube_pod_status_phase', 'phase="Running"')})`;
+    const isRunning = `(${series(scope, 'kube_pod_status_phase', 'phase="Running"')} > bool 0)`;
     return `${maxBy([cluster, namespace, pod], instantsOf(isRunning, range))} != scalar(${instantsOf('vector(1)', range)})`;
   },
 };

@@ -102,11 +102,11 @@ export function containerRequests(
   return sumBy([cluster, node, 'resource'], `(${amounts} or ${pods}) ${unlessEnded}`);
 }
 
-/** Has a series for each pod that holds its requests on a node. */
+/** Is 1 while a pod holds its requests on a node. A pod may have several series, because grouping them at each step costs much. */
 export function holdingPodsQuery(scope: QueryScope): string {
-  const { cluster, node, namespace, pod, uid } = scope.labels.ksm;
   const { listed, unlessEnded } = heldRequests(scope, scope, summedResources);
-  return `(${groupBy([cluster, namespace, pod, uid, node], listed)} ${unlessEnded})`;
+  // The value of an info series may be NaN.
+  return `((${listed} ${unlessEnded}) != bool 0)`;
 }
 
 /** Counts the samples that list each pod, also while it has no node. @param steps the range and step of a subquery. */

@@ -11,6 +11,8 @@ export interface ReadCounts {
   samples: number;
   /** Those of the hourly peaks of pods and containers, which a cache saves. */
   peakSamples: number;
+  /** The moments at which Prometheus joined the series of all pods, to sum their requests. */
+  joinedMoments: number;
   /** How often the command could do nothing more without an answer. */
   roundTrips: number;
 }
@@ -22,8 +24,16 @@ export interface Meter {
   close(): void;
 }
 
-const noCounts: Readonly<ReadCounts> = { queries: 0, failures: 0, samples: 0, peakSamples: 0, roundTrips: 0 };
+const noCounts: Readonly<ReadCounts> = {
+  queries: 0,
+  failures: 0,
+  samples: 0,
+  peakSamples: 0,
+  joinedMoments: 0,
+  roundTrips: 0,
+};
 const ofPeaks = /max_over_time\(container_memory_working_set_bytes\{[^}]*pod[^}]*\}\[1h\]/;
+const joinsAllPods = /^sum by \(node, resource\) \(\((?!.*\bpod=)/;
 const tickMs = 10;
 const quietTicks = 3;
 
@@ -44,6 +54,9 @@ export async function startMeter(target: string, isIdle?: () => boolean): Promis
       const samples = answer.ok ? Number(/"totalQueryableSamples":(\d+)/.exec(json)?.[1]) : 0;
       counts.samples += samples;
       if (ofPeaks.test(body.get('query') ?? '')) counts.peakSamples += samples;
+      if (joinsAllPods.test(body.get('query') ?? ''))
+        counts.joinedMoments +=
+          (Number(body.get('end')) - Number(body.get('start'))) / Number(body.get('step')) + 1;
       if (!answer.ok) counts.failures++;
       // The command's clock is that of the store's last samples.
       response.sendDate = false;

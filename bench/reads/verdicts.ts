@@ -28,6 +28,12 @@ export const readBudgets: readonly Budget<ReadFigures>[] = [
   roundTripsOf('NAMESPACE/NAME', 22),
   roundTripsOf('a first review', 115),
   {
+    name: 'moments at which a first review joins all pods',
+    unit: '',
+    gate: 35,
+    measured: (figures) => figures['a first review'].joinedMoments,
+  },
+  {
     name: 'own CPU time of a first review, against the plain query',
     unit: '×',
     gate: 2.3,

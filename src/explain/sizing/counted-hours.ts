@@ -29,7 +29,7 @@ export interface Past {
 export interface CountedPast {
   /** What may raise an amount. */
   readonly counted: readonly CountedTemplate[];
-  /** What a lower amount must cover. It is the same list, unless usage has ended whose beginning was not seen. */
+  /** What a lower amount must cover. It is the same list, unless usage has ended that may return. */
   readonly covered: readonly CountedTemplate[];
   readonly hadLeak: boolean;
   /** @param peakAt the index of the peak among the hours of the period. */
@@ -100,6 +100,7 @@ function generationsOf(
   const generations = [...Map.groupBy(known, revisionOf)].flatMap(([revision, members]) => {
     const templates = members.map(({ template }) => template);
     const own = highestOf(members);
+    const sampled = members.map((one) => hoursWithoutRemoved(one, period)).reduce(higherHours);
     const parts = splitAtNewPods(placesWithData(own), templates, period);
     const startOf = (part: readonly number[] | undefined): number => period.first + (part?.[0] ?? Infinity);
     return parts.map((places, i) => ({
@@ -110,6 +111,7 @@ function generationsOf(
       isRolledBack: templates.every((template) => undone.has(template)),
       hours: places.map((place) => period.first + place),
       peaks: places.map((place) => own[place] as number),
+      sampledBytes: highest(places.map((place) => sampled[place] as number)),
       range: { first: i === 0 ? -Infinity : startOf(places), last: startOf(parts[i + 1]) - 1 },
     }));
   });

@@ -17,12 +17,15 @@ export interface Generation {
   /** The hours in which it has a peak, and those peaks. */
   readonly hours: readonly number[];
   readonly peaks: readonly number[];
+  /** Its peak without kills. Newer pods can only show the end of a usage that samples saw. */
+  readonly sampledBytes: number;
 }
 
 /**
  * - `level`: the usage came with a release, or was the ordinary level for a week.
  * - `growth`: it grew from the start of the pods, and never leveled off.
- * - `unplaced`: it was there when the data begins, so load may have caused it. It raises nothing, but a cut must cover it.
+ * - `unplaced`: it was there when the data begins, or a setting may have switched it on, so it may return. It raises nothing,
+ *   but a cut must cover it.
  */
 export type EndedUsage = 'level' | 'growth' | 'unplaced';
 
@@ -36,7 +39,7 @@ const hoursAfterLeak = 24;
 const hoursAfterLevel = 72;
 /** A level that lasted this long is no month end. */
 export const ordinaryHours = 168;
-/** A level that comes and goes with more releases than this follows a schedule. */
+/** Usage that comes and goes more often than this follows a schedule. */
 const maxEpisodes = 2;
 
 /** Returns the generations whose usage a release has ended. */
@@ -47,13 +50,29 @@ export function findEndedUsage(all: readonly Generation[]): ReadonlyMap<Generati
     const newer = all.filter((other) => lastHourOf(other) > lastHourOf(one) && !ended.has(other));
     const calm = hourlyPeaksAfter(lastHourOf(one), newer);
     const scene = { all, ended, highBytes: highRatio * highest(calm) };
-    const origin = hasEnded(one, { calm, newer }, scene) ? originOf(one, scene) : undefined;
+    if (!hasEnded(one, { calm, newer }, scene) || continuesLoad(one, scene)) continue;
+    const origin = originOf(one, scene);
     if (origin === undefined) continue;
-    ended.set(one, origin.usage);
+    ended.set(one, mayBePlanned(one, all) ? 'unplaced' : origin.usage);
     if (origin.release && !one.isRolledBack) episodes.add(origin.release);
   }
-  if (episodes.size <= maxEpisodes) return ended;
-  return new Map([...ended].filter(([one, usage]) => usage === 'growth' || one.isRolledBack));
+  const leaks = leaksIn(ended);
+  const growths = leaks.filter((one) => !leaks.some((other) => isSoonAfter(one, other))).length;
+  const isRare = (usage: EndedUsage): boolean =>
+    (usage === 'growth' ? growths : episodes.size) <= maxEpisodes;
+  return new Map([...ended].filter(([one, usage]) => one.isRolledBack || isRare(usage)));
+}
+
+const leaksIn = (ended: Scene['ended']): Generation[] =>
+  [...ended].flatMap(([one, usage]) => (usage === 'growth' ? one : []));
+
+const isSoonAfter = (one: Generation, other: Generation): boolean =>
+  firstHourOf(other) < firstHourOf(one) && firstHourOf(one) < lastHourOf(other) + hoursAfterLeak;
+
+/** A setting that is switched on for a month end, and off again, looks like a rollback. */
+function mayBePlanned(one: Generation, all: readonly Generation[]): boolean {
+  const isLong = one.isRolledBack && one.hours.length > trialHours;
+  return isLong && all.some((next) => follows(next, one) && next.images === one.images);
 }
 
 interface Scene {
@@ -95,7 +114,7 @@ function hasEnded(one: Generation, { calm, newer }: Afterward, { all, ended, hig
   // A leak's pods may have been replaced early, by others that had it too.
   const isContinued = all.some((next) => follows(next, one) && ended.get(next) === 'growth');
   const leastBytes = isContinued ? highBytes : endedRatio * highest(calm);
-  if (calm.length < hoursAfterLeak || highest(one.peaks) <= leastBytes) return false;
+  if (calm.length < hoursAfterLeak || one.sampledBytes <= leastBytes) return false;
   const isRelease = (next: Generation): boolean =>
     next.revision !== one.revision || ended.has(next) || (one.hidesReleases && isLeak(one));
   if (!all.some((next) => follows(next, one) && isRelease(next))) return false;
@@ -158,7 +177,6 @@ const minShapeHours = 48;
 function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)): Origin | undefined {
   const { all, highBytes } = scene;
   const firstHour = firstHourOf(one);
-  const older = all.filter((other) => firstHourOf(other) < firstHour);
   if (!isFromStart(one)) return undefined;
   const isLasting = one.isRolledBack || lastsToEnd(one, highBytes);
   if (isLasting && startBytesOf(one) <= highBytes) {
@@ -166,25 +184,46 @@ function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)):
     // Growth that levels off is a level, which takes a while to reach.
     if (neverLeveledOff(one, highBytes)) return { usage: 'growth' };
   }
-  if (older.length === 0) {
+  if (all.every((other) => firstHourOf(other) >= firstHour)) {
     if (isLeak(one) || isRestOfLeak(one, scene)) return { usage: 'growth' };
     const isRest = one.peaks.length < minShapeHours && startBytesOf(one) > highBytes;
     if (!isLasting) return isRest ? { usage: 'unplaced' } : undefined;
     return { usage: one.isRolledBack || untilHour - firstHour >= ordinaryHours ? 'level' : 'unplaced' };
   }
   if (!isLasting) return undefined;
-  const before = older.findLast((other) => lastHourOf(other) >= firstHour - handoverHours);
+  const { before, handoverBytes } = handoverTo(one, all);
   if (before === undefined) return one.isRolledBack ? { usage: 'level' } : undefined;
-  const handoverBytes = before.peaks[before.hours.findLastIndex((hour) => hour <= firstHour)] ?? 0;
   const wasThere = handoverBytes > Math.max(highBytes, startBytesOf(one) / endedRatio);
   if (wasThere) return originOf(before, scene, untilHour);
   // A restart with the same images is no release, and may be timed to come just before the load.
   return one.isRolledBack || one.images !== before.images ? { usage: 'level', release: one } : undefined;
 }
 
+interface Handover {
+  /** The pods that were replaced, and their peak at that time. */
+  readonly before: Generation | undefined;
+  readonly handoverBytes: number;
+}
+
+function handoverTo(one: Generation, all: readonly Generation[]): Handover {
+  const firstHour = firstHourOf(one);
+  const before = all.findLast(
+    (other) => firstHourOf(other) < firstHour && lastHourOf(other) >= firstHour - handoverHours,
+  );
+  const handoverBytes = before?.peaks[before.hours.findLastIndex((hour) => hour <= firstHour)] ?? 0;
+  return { before, handoverBytes };
+}
+
+/** Whether the pods started under load that began in the life of earlier ones. Whatever they then used may be due to it. */
+function continuesLoad(one: Generation, scene: Scene): boolean {
+  const { before, handoverBytes } = handoverTo(one, scene.all);
+  if (one.isRolledBack || before === undefined || handoverBytes <= scene.highBytes) return false;
+  return !isFromStart(before) || continuesLoad(before, scene);
+}
+
 /** Whether the start of the data may have cut off the start of these pods, whose successors grew as far. */
 function isRestOfLeak(one: Generation, { ended }: Scene): boolean {
-  const leaks = [...ended].flatMap(([other, usage]) => (usage === 'growth' ? other : []));
+  const leaks = leaksIn(ended);
   const grownBytes = highest(leaks.map(({ peaks }) => highest(peaks)));
   return leaks.some((next) => follows(next, one)) && peakShare * highest(one.peaks) <= grownBytes;
 }

@@ -83,12 +83,12 @@ function byContainers(peaks: readonly SlotPeak[]): SlotPeak[][] {
   return [...groups.values()];
 }
 
-/** A workload may run next to the one that it replaces for this long. */
+/** Workloads that both ran for longer than this, and began within it, are neighbors. */
 const overlapHours = 24;
 
 /**
  * Leaves out the templates of neighbors, whose pods only have similar names. One of another kind with the same name still counts
- * if the workload replaced it, as a Rollout does a Deployment.
+ * if it ran before the workload, which may have replaced it, as a Rollout does a Deployment.
  * @param seenHour the hour in which the window first has the workload.
  */
 export function withoutNeighbors(
@@ -104,7 +104,7 @@ export function withoutNeighbors(
     const mayLackOwner = ['ReplicaSet', 'ReplicationController'].includes(owner.kind);
     if (own.includes(template) || mayLackOwner || !lastingKinds.has(owner.kind)) return true;
     const isAlike = owner.name === name && (owner.kind === 'CronJob') === (kind === 'CronJob');
-    return isAlike && lastHour <= firstHour + overlapHours;
+    return isAlike && (lastHour <= firstHour + overlapHours || template.firstHour < firstHour - overlapHours);
   });
 }
 

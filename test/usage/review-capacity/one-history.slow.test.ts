@@ -12,7 +12,15 @@ import { startPrometheusWith, type TestPrometheus } from '../../support/promethe
 import { commandOutput, type ReviewJson } from '../../support/review.ts';
 import { ago, nowMs, release, storeOf, surge } from './month.ts';
 
-const hashes = ['84c7d9b6f5', '59f8b7d6c4', '6d5c8f7b94', '7b9d6c5f48', '5c4f9d8b76'];
+const hashes = [
+  '84c7d9b6f5',
+  '59f8b7d6c4',
+  '6d5c8f7b94',
+  '7b9d6c5f48',
+  '5c4f9d8b76',
+  '68b5f4c7d9',
+  '79c6d4b5f8',
+];
 type Usage = number | ((timeMs: number) => number);
 
 /** One release from each of these days on. */
@@ -51,8 +59,35 @@ const killed = (...days: number[]) => days.map((day) => ({ atMs: ago(day), reaso
 const store = { request: mi(2048), limit: mi(3072), usage: mi(1700) };
 const [good, bad] = releases('shop/undone', [40, 500], [12, 3700]) as [PodSpec, PodSpec];
 const highHeap = (timeMs: number) => mi(timeMs >= ago(16) ? 3400 : 500);
+/** Grows from 500 to `high` between two days. */
+const ramp = (from: number, to: number, high: number) => (timeMs: number) =>
+  mi(500 + (high - 500) * Math.max(0, (timeMs - ago(from)) / (ago(to) - ago(from))));
+const [usual, mode] = releases('shop/mode', [40, 500], [12, 3400, { image: 'app:0' }]) as [PodSpec, PodSpec];
+const [deployment, rollout] = releases('shop/moved', [40, surge(500, 3400, 20)], [13, 500]) as [
+  PodSpec,
+  PodSpec,
+];
 
 const pods = [
+  ...releases('shop/sale', [40, ramp(13.3, 13, 1400)], [13, ramp(13, 10, 3400)], [10, 500]),
+  ...releases('shop/surge', [40, surge(500, 1400, 13.12)], [13, 3400], [12, 500]),
+  ...releases('shop/edge', [40, ramp(6.75, 4, 3400)], [4, 500]),
+  ...releases(
+    'shop/weekdays',
+    [40, 500],
+    ...[21, 14, 7].flatMap((day) => [[day, ramp(day, day - 5, 3400)] as const, [day - 5, 500] as const]),
+  ),
+  usual,
+  { ...mode, deletedMs: ago(10) },
+  { ...usual, name: usual.name.replace(/p$/, 'z'), createdMs: ago(10), deletedMs: undefined },
+  { ...deployment, deletedMs: ago(10) },
+  { ...rollout, workload: { kind: 'Rollout', name: 'moved' } },
+  ...releases(
+    'kills/start',
+    [40, 500],
+    [20, 500, { limit: mi(2048), request: mi(2048), restarts: killed(19.99, 19.96, 19.93, 19.9, 19.87) }],
+    [19.86, 500, { image: 'app:1' }],
+  ),
   ...fixedLeak('fixed3', 3),
   ...fixedLeak('fixed6', 6.5),
   ...fixedLeak('fixed10', 10),
@@ -154,11 +189,21 @@ test.each([
   ['a level that a release ended', 'shop/lighter', 576],
   ['a heap that load raised', 'shop/heap', 3776],
   ['a month end before a fixed leak', 'shop/ledger', 3776],
+  ['load that goes on growing after a release', 'shop/sale', 3776],
+  ['load that rises with a release', 'shop/surge', 3776],
+  ['growth whose calm before it has left the window', 'shop/edge', 3776],
+  ['growth that returns each week', 'shop/weekdays', 3776],
+  ['a setting that was on for two days', 'shop/mode', 3776],
+  ['kills at the start that only a higher limit ended', 'kills/start', 2944],
   ['the peak of a CronJob with the same name', 'shop/reports', 576],
   ['a kill whose limit was raised nine days ago', 'kills/fixed', 1024],
   ['a restart long after a kill', 'kills/probed', 576],
 ])('%s gives %s a request of %i', (_what, id, want) => {
   expect(rowOf(id)?.recommendedRequestBytes).toBe(mi(want));
+});
+
+test('a Rollout covers the Deployment next to which it ran for days', () => {
+  expect(rowOf('shop/moved', 'Rollout')?.recommendedRequestBytes).toBe(mi(3776));
 });
 
 test('a higher sample after a kill is the peak, and the kill still decides the amount', async () => {

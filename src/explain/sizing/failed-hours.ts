@@ -25,23 +25,28 @@ export function hasEnoughSuccesses(
   const isOfJobs = templates.some(({ spec }) => ['Job', 'CronJob'].includes(spec.creator.kind));
   const [ages, outcomes] = [column('age'), column('outcomes')];
   const worked = isOfJobs ? peaks.map(() => Number.NaN) : peaks.slice();
+  const lastHours = peaks.map(() => Number.NaN);
   for (const [hour, end] of (isOfJobs ? outcomes : column('failures')).entries()) {
     if (!(end > 0)) continue;
     // An end just before the full hour is reported in the next one.
     const last = Number.isNaN(peaks[hour]) ? hour - 1 : hour;
     const first = firstHourOfRun(ages, last);
+    if (last >= 0) lastHours[last] = peaks[last] ?? Number.NaN;
     for (let i = first; i <= last; i++) {
       if (isOfJobs) worked[i] = peaks[i] ?? Number.NaN;
       else if (last - first < longRunHours && outcomes[i] !== successOutcome) worked[i] = Number.NaN;
     }
   }
+  // The hours before a success may be those of a hung run that it replaced, so they count only if most hours led to one.
+  const proven = isOfJobs && 2 * countHours(worked) < countHours(peaks) ? lastHours : worked;
   // If all runs together are too few, `cut-proof.ts` says that it is too early.
-  return isEnough(worked) || (worked.some((bytes) => bytes >= 0) && !isEnough(peaks));
+  return isEnough(proven) || (countHours(proven) > 0 && !isEnough(peaks));
 }
 
+const countHours = (peaks: readonly number[]): number => peaks.filter((bytes) => bytes >= 0).length;
+
 function isEnough(peaks: readonly number[]): boolean {
-  const observedHours = peaks.filter((bytes) => bytes >= 0).length;
-  return isEnoughForCut({ observedHours, runDays: countRunDays(peaks) });
+  return isEnoughForCut({ observedHours: countHours(peaks), runDays: countRunDays(peaks) });
 }
 
 /** Ages are exact only up to `minAgeHours`, so a longer run is followed back to an hour in which it was younger. */

@@ -124,6 +124,9 @@ const pods = [
   ...job('succeeded-once', (pod, startMs, day) =>
     day === 6 ? ended(pod, startMs + 40 * minuteMs, 'Completed') : hangs(pod, startMs),
   ),
+  ...job('succeeded-last', (pod, startMs, day) =>
+    day === 0 ? ended(pod, startMs + 40 * minuteMs, 'Completed') : hangs(pod, startMs),
+  ),
   ...job('pod-deleted', jobSucceeds),
   ...job('job-deleted', cronJobSucceeds),
   ...job('retried', (pod, startMs, day) => [
@@ -162,6 +165,7 @@ test.each([
   ['unseen', abstentions.few_successes],
   ['replaced', abstentions.few_successes],
   ['succeeded-once', abstentions.few_successes],
+  ['succeeded-last', abstentions.few_successes],
   ['pod-deleted', 768],
   ['job-deleted', 768],
   ['retried', 768],

@@ -390,6 +390,17 @@ describe('the cautions', () => {
     ]);
   });
 
+  test('name all unknown classes of the node in one sentence', () => {
+    const classes = ['high', 'low'];
+    const pods = classes.map((name) => podOf({ name, priorityClass: name, priority: undefined }));
+    const problems = classes.map((subject) =>
+      problem('priority_class_unmapped', { subject, message: subject, remedy: 'map them' }),
+    );
+    expect(explainIn({ ...snapshotOf([nodeOf({ pods })]), problems }, 'low').cautions).toEqual([
+      'the values of the PriorityClasses high and low are unknown, so 2 pods may have no rank, and other pods may be evicted later than their rank says (map them)',
+    ]);
+  });
+
   test('mention that pods of the node are missing', () => {
     const full = snapshotOf([nodeOf({ pods: [podOf({ name: 'it' })] })]);
     const nodes = full.nodes.map((node) => ({

@@ -1,5 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { growthStep } from '../../../src/explain/sizing/growth-text.ts';
 import type { WebServer } from '../../../src/show/service/listen.ts';
 import { settleMs } from '../../../src/show/web/parts/fields.tsx';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
@@ -176,4 +177,24 @@ it.each([
   await page.route('**/api/v1/evictions?*', (route) => route.fulfill({ json: { evictions: [eviction] } }));
   await page.goto(`${server.url}/#/workloads/default/checkout-1`);
   expect(await page.getByText(/had 1 eviction/).textContent()).toContain(wantText);
+});
+
+it.each(['oom_killed', 'fine'])('the page of a growing pod gives its step once: %s', async (state) => {
+  const page = await open('nodes');
+  const note = `It keeps growing by 1Mi an hour: ${growthStep}.`;
+  const pod = await (await fetch(`${server.url}/api/v1/pods/default/checkout-1`)).json();
+  const explanation = { ...pod.explanation, whyNoRequest: note, cautions: ['a class is unknown (map it)'] };
+  const answers = {
+    'pods/default/checkout-1': { ...pod, verdict: { ...pod.verdict, state }, explanation },
+    'kills?*': { kills: [], caveats: [], lead: { reason: 'once.', cause: 'Its limit.', fix: note } },
+    'workloads?*': { advice: { step: 'Keeps growing', note, answers: null, requestBytes: null } },
+  };
+  for (const [path, json] of Object.entries(answers))
+    await page.route(`**/api/v1/${path}`, (route) => route.fulfill({ json }));
+  await page.goto(`${server.url}/#/pods/default/checkout-1`);
+  await page.getByRole('link', { name: 'Keeps growing' }).waitFor();
+  if (state === 'oom_killed') await page.getByRole('link', { name: 'All kills' }).waitFor();
+  expect(await page.getByText(growthStep).count()).toBe(1);
+  expect(await page.locator('main').textContent()).toContain('A class is unknown (map it).');
+  await page.close();
 });

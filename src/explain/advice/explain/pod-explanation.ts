@@ -2,6 +2,7 @@ import { requestText, sentences } from '../../../base/foundation/words.ts';
 import { rankFields } from '../../../base/kubelet/place.ts';
 import { explainQosClass } from '../../../base/kubelet/qos.ts';
 import type { PodDetail } from '../../../rank/cluster/pods/pod-detail.ts';
+import { withoutRepeatedClasses } from '../../../rank/cluster/pods/priority.ts';
 import { orderWarning } from '../../../rank/cluster/problems/order-doubts.ts';
 import { lacksThreshold } from '../../../rank/ranking/memory-eviction.ts';
 import type { Basis, FoundPod, RankedNode, RankedPod } from '../../../rank/ranking/ranked-node.ts';
@@ -117,6 +118,7 @@ function cautionsFor(ranked: RankedPod, node: RankedNode, snapshot: Snapshot): r
   // An unknown class of any pod on the node affects the rank of this one.
   const classes = node.pods.map(({ pod }) => pod.priorityClass);
   const subjects = new Set([...classes, nameOf(ranked.pod), node.node.name]);
+  const own = problems.filter(({ subject }) => subjects.has(subject));
   return sentences(
     isRanked(node) &&
       !node.complete &&
@@ -125,9 +127,9 @@ function cautionsFor(ranked: RankedPod, node: RankedNode, snapshot: Snapshot): r
     orderWarning(node.node.orderDoubts),
     pageCacheNote(node),
     (snapshot.peakCoverageRatio ?? windowCoverageRatio) < 1 && describeCoverage(snapshot),
-    ...problems
-      .filter(({ subject }) => subjects.has(subject))
-      .map(({ message, remedy }) => `${message} (${remedy})`),
+    ...withoutRepeatedClasses(own, snapshot.priorities).map(
+      ({ message, remedy }) => `${message} (${remedy})`,
+    ),
   );
 }
 

@@ -3,6 +3,7 @@ import { percentText } from '../../../base/foundation/percent-text.ts';
 import { capitalized, requestText } from '../../../base/foundation/words.ts';
 import { oomKilledReason } from '../../../base/kubelet/ending-cause.ts';
 import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
+import { growthStep } from '../../../explain/sizing/growth-text.ts';
 import type { DangerRow } from '../../answers/incidents/dangers.ts';
 import type { KillList } from '../../answers/incidents/kills.ts';
 import type { NodeDetail } from '../../answers/nodes/nodes.ts';
@@ -104,7 +105,7 @@ function Explained({ pod, scope }: PodProps) {
       </Lead>
       {explanation.cautions.map((text) => (
         <Notice key={text} tone="warning">
-          {text}
+          {sentence(text)}
         </Notice>
       ))}
       <Whereabouts pod={pod} scope={scope} />
@@ -137,6 +138,9 @@ function Lead({ pod, children }: Pick<PodProps, 'pod'> & { readonly children: Co
   const others = warnings.filter(
     ({ cause, sentence }) => cause !== verdict?.kind && sentence !== verdict?.order,
   );
+  const { whyNoRequest } = explanation;
+  // The last kill already has the step for usage that keeps growing.
+  const isSaid = verdict?.state === 'oom_killed' && whyNoRequest?.includes(growthStep);
   return (
     <section class={`card verdict tone-${verdict ? tones[verdict.level] : 'system'}`} aria-label="Verdict">
       {verdict === null ? (
@@ -155,7 +159,7 @@ function Lead({ pod, children }: Pick<PodProps, 'pod'> & { readonly children: Co
       {others.map(({ cause, sentence }) => (
         <p key={cause}>{sentence}</p>
       ))}
-      {limitActions.length === 0 && explanation.whyNoRequest !== null && <p>{explanation.whyNoRequest}</p>}
+      {limitActions.length === 0 && whyNoRequest !== null && !isSaid && <p>{whyNoRequest}</p>}
       {step && <CommandStep step={step} />}
       {verdict !== null && limitActions.length === 0 && <RequestAdvice pod={pod} />}
     </section>
@@ -182,7 +186,7 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
         <p>
           {needsPriority ? 'For ordinary days, the review' : 'The review'} of its workload says:{' '}
           <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
-          {!advice.answers && advice.note && ` ${advice.note}`}
+          {!advice.answers && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (

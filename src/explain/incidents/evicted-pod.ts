@@ -2,12 +2,8 @@ import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { parseQuantity, QuantityError, quantityToNumber } from '../../base/foundation/quantity.ts';
 import type { ContainerSpec, PodSpec } from '../../base/kubelet/pod-spec.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
-import {
-  type EvictionMeaning,
-  explainEvictionMessage,
-  uncheckedAdvice,
-  usageSentence,
-} from '../messages/eviction-message.ts';
+import { uncheckedAdvice } from '../advice/remedies/ending-advice.ts';
+import { type EvictionMeaning, explainEvictionMessage, usageSentence } from '../messages/eviction-message.ts';
 import type { PodEnd } from './pod-end.ts';
 
 type PodMeaning = EvictionMeaning;

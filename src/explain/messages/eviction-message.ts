@@ -43,8 +43,6 @@ export interface UsageFacts {
 
 type FactsOf = (named: NamedUsage) => UsageFacts;
 
-export const uncheckedAdvice = 'This advice is unchecked: a message is not enough to simulate the node.';
-
 const unproven = { group: undefined, decidedBy: undefined } as const;
 const wholeMessage = "Get the whole message with kubectl get pod NAME -o jsonpath='{.status.message}'.";
 const cutOff = `Part of the message is missing or unreadable. ${wholeMessage}`;

@@ -2,14 +2,10 @@
 
 import { sentences } from '../../base/foundation/words.ts';
 import { controllerNameOf } from '../../rank/cluster/names/generated-name.ts';
+import { uncheckedAdvice } from '../advice/remedies/ending-advice.ts';
 import { amountOf } from './amounts.ts';
 import { noLimit, type PodFacts } from './containers.ts';
-import {
-  type EvictionMeaning,
-  explainKubeletMessage,
-  type UsageFacts,
-  uncheckedAdvice,
-} from './eviction-message.ts';
+import { type EvictionMeaning, explainKubeletMessage, type UsageFacts } from './eviction-message.ts';
 import { explainKubeletLog, type Logged, type RankedPods } from './kubelet-log.ts';
 import { findKubeletMessages, type KubeletMessage, type NamedUsage } from './kubelet-messages.ts';
 import { askForMore } from './next-text.ts';

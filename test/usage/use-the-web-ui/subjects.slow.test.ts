@@ -45,6 +45,12 @@ test('the killed pod has its kill after it is gone, and its successor only menti
   expect(await page.locator('main').textContent()).not.toContain('OOM-KILLED');
 });
 
+test('a closed row of History links to the killed pod', async () => {
+  const page = await demo.open('#/evictions', '1 OOM kill: shop/cart');
+  const link = page.getByRole('link', { name: 'Killed pod' });
+  expect(await link.getAttribute('href')).toBe('#/pods/shop/cart-7c9d5f6b8-5kcfx');
+});
+
 test('two kinds with one name are two matches, each with its own kills and waiting pods', async () => {
   const page = await demo.open('#/workloads/shop/cart?kind=Deployment', 'OOM-KILLED');
   await page.getByRole('combobox', { name: /^Find/ }).fill('cart');
@@ -74,6 +80,7 @@ Message: The node was low on resource: memory. Threshold quantity: 100Mi, availa
   const link = page.getByRole('link', { name: 'see why' });
   await link.waitFor();
   expect(await page.getByText('What would have helped').count()).toBe(0);
+  expect(await page.getByText('This advice is unchecked').count()).toBe(0);
   await link.click();
   await page.getByRole('heading', { name: 'Why was index-7c9d5f6b8-x7k2p evicted?' }).waitFor();
 });

@@ -5,3 +5,6 @@ export interface EndingAdvice {
   readonly remedies: readonly string[];
   readonly caveats: readonly string[];
 }
+
+/** The caveat of remedies that follow from a message alone. */
+export const uncheckedAdvice = 'This advice is unchecked: a message is not enough to simulate the node.';

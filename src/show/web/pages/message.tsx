@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { SIGNALS } from '../../../base/kubelet/threshold.ts';
+import { uncheckedAdvice } from '../../../explain/advice/remedies/ending-advice.ts';
 import type { EvictionMessage, MessageFinding } from '../../answers/incidents/eviction-message.ts';
 import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
@@ -96,6 +97,7 @@ function Meaning({
   readonly known: EvictionRow | undefined;
 }): JSX.Element {
   const isSure = podOf(meaning)?.includes('/');
+  const hasRemedies = !(known && isSure);
   return (
     <Card title={'pod' in meaning && meaning.pod ? `Pod ${meaning.pod}` : 'Explanation'}>
       <p role="status">{meaning.summary}</p>
@@ -115,8 +117,11 @@ function Meaning({
               subject={isSure ? 'This pod' : `${known.namespace}/${known.pod}`}
             />
           )}
-          {!(known && isSure) && <Sentences title="What would have helped" sentences={meaning.remedies} />}
-          <Sentences title="Caveats" sentences={meaning.caveats} />
+          {hasRemedies && <Sentences title="What would have helped" sentences={meaning.remedies} />}
+          <Sentences
+            title="Caveats"
+            sentences={meaning.caveats.filter((text) => hasRemedies || text !== uncheckedAdvice)}
+          />
         </>
       )}
     </Card>

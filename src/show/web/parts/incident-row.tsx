@@ -61,7 +61,9 @@ export function IncidentRow({ incident, period, isExplained }: RowProps) {
           )}
           : {names || 'the pods are unknown'}
         </p>
-        {kills[0] && <KillReason kill={kills[0]} isExplained={isExplained || isOpen} />}
+        {kills[0] && (
+          <KillReason kill={kills[0]} isOnly={kills.length === 1} isExplained={isExplained || isOpen} />
+        )}
         {eviction && (isExplained || isOpen) && <Cause eviction={eviction} since={period.since} />}
       </div>
       <span class="timeline__lane" aria-hidden="true">
@@ -81,12 +83,20 @@ export function IncidentRow({ incident, period, isExplained }: RowProps) {
   );
 }
 
-function KillReason({ kill, isExplained }: { readonly kill: KillRow } & Pick<RowProps, 'isExplained'>) {
+function KillReason({
+  kill,
+  isOnly,
+  isExplained,
+}: { readonly kill: KillRow; readonly isOnly: boolean } & Pick<RowProps, 'isExplained'>) {
   const { cluster, namespace, pod, workload, reason } = kill;
   return (
     <p class="minor">
       {reason} {isExplained && <KillFix kill={kill} />}{' '}
       <a href={formatAddress(['workloads', namespace, workload?.name ?? pod], { cluster })}>Explain</a>
+      {' · '}
+      <a href={formatAddress(['pods', namespace, pod], { cluster })}>
+        {isOnly ? 'Killed pod' : 'Last killed pod'}
+      </a>
     </p>
   );
 }

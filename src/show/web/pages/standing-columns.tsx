@@ -1,4 +1,5 @@
 /** The columns that every table of workloads has next to the ratio. */
+import type { JSX } from 'preact';
 import { type RankFields, rankKey } from '../../../base/kubelet/place.ts';
 import type { WorkloadRatioRow } from '../../answers/workloads/workload-ratios.ts';
 import { Unknown } from '../parts/amount.tsx';
@@ -9,6 +10,16 @@ type Standing = Pick<
   WorkloadRatioRow,
   'replicas' | 'qosClass' | 'group' | keyof RankFields | 'isEvictionOff'
 >;
+
+/** One pod without a group may be over its request, so the workload has no group, while its other pods have ranks. */
+function WorkloadGroup({ group, rank }: Standing): JSX.Element {
+  if (group !== null || rank === null) return <GroupChip group={group} />;
+  return (
+    <span class="chip" title="Some of its pods are not ranked. The earliest rank is that of the others.">
+      partly ranked
+    </span>
+  );
+}
 
 export const standingColumns: readonly Column<Standing>[] = [
   {
@@ -21,7 +32,7 @@ export const standingColumns: readonly Column<Standing>[] = [
     label: 'Group now',
     width: '128px',
     value: ({ group }) => group,
-    cell: ({ group, replicas }) => (replicas > 0 ? <GroupChip group={group} /> : 'no pod now'),
+    cell: (row) => (row.replicas > 0 ? <WorkloadGroup {...row} /> : 'no pod now'),
   },
   {
     label: 'Earliest rank',

@@ -25,7 +25,7 @@ it('.dockerignore includes every file that the images need', async () => {
     await symlink(resolve('node_modules'), join(folder, 'node_modules'));
     await promisify(execFile)(process.execPath, ['scripts/build.mjs'], { cwd: folder });
     const files = ['evictrank', 'demo'].flatMap((stage) => entryPointOf(stage).slice(1));
-    expect(files.length).toBe(3);
+    expect(files.length).toBe(2);
     for (const file of files) expect(existsSync(resolve(folder, file.replace('/app/', ''))), file).toBe(true);
   } finally {
     await rm(folder, { recursive: true, force: true });

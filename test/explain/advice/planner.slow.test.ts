@@ -290,7 +290,7 @@ test('pod, evictions, protect and review name the same request', () =>
         .flatMap((found) => [
           mebibytesIn(requestAction(found, snapshot)?.command ?? '', /=(\d+)Mi/),
           findCounterfactuals(found.ranked, found.node, snapshot)[0]?.change.requestBytes,
-          mebibytesIn(remediesOf(found, snapshot, lossBytes).join(), /request of (\d+)Mi/),
+          mebibytesIn(remediesOf(found, snapshot, lossBytes).join(), /memory request of (\d+)Mi/),
           patchedRequest(patches, name),
           snapshot.workloads.find(({ workload }) => workload.name === name)?.recommendedRequestBytes,
         ]);

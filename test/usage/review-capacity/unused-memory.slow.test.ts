@@ -155,7 +155,7 @@ describe('the service', () => {
           (line) => line.startsWith(`evictrank_workload_${name}{`) && line.includes(`workload="${workload}"`),
         );
     expect(linesOf('cut_info', 'cart')).toEqual([
-      expect.stringMatching(/Lower the request to 3776Mi\. It used 3400Mi .* 1696Mi without/),
+      expect.stringMatching(/Lower the request to 3776Mi\. It used 3400Mi .* Otherwise 1696Mi would do/),
     ]);
     expect(linesOf('advised_request_bytes', 'orders')).toEqual([]);
     expect(linesOf('earlier_peak_bytes', 'orders')).toHaveLength(1);

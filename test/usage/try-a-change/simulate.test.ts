@@ -29,12 +29,15 @@ test.each([
   [['--extra-pod-usage', '-100Gi'], 'The pods of ip-10-0-1-8 can use at most'],
   [['--pod', 'prod/api-7d9f,request=500Gi'], 'cannot run on ip-10-0-1-8'],
   [['--pod', 'prod/api-7d9f,usage=999Ti'], "A pod's usage cannot exceed"],
-  [['900Ti'], 'The added usage cannot exceed'],
-  [['--extra-node-usage', '900Ti'], 'The added usage cannot exceed'],
   [['--threshold', '500Gi'], 'The threshold cannot exceed'],
 ])('%j gets a message instead of a result', async (words, message) => {
   const { stdout, stderr } = await session.run('simulate', ...words, ...files);
   expect([stdout, stderr]).toEqual(['', expect.stringContaining(message)]);
+});
+
+test('more usage than the node has is the cause of a pressure that lasts', async () => {
+  const { stdout } = await session.run('simulate', '1Ti', ...files, '-o', 'json');
+  expect(stdout).toContain('still under pressure: no eviction frees the 1 TiB that you added.');
 });
 
 test('less usage is a negative amount', async () => {

@@ -45,10 +45,6 @@ function impossibleOn({ node, pods }: RankedNode, scenario: Scenario): Impossibi
   const thresholdBytes = threshold ? thresholdAmount(readThreshold(threshold, OLDEST_RULES)) : undefined;
   if (node.workingSetBytes !== undefined && (thresholdBytes ?? 0) > capacityBytes)
     return { field: 'threshold', message: aboveNode('The threshold') };
-  if (extraPodUsageBytes > capacityBytes)
-    return { field: 'extraPodUsageBytes', message: aboveNode('The added usage') };
-  if (extraNodeUsageBytes > capacityBytes)
-    return { field: 'extraNodeUsageBytes', message: aboveNode('The added usage') };
   const overfull = changes.findIndex(({ usageBytes = 0 }) => usageBytes > capacityBytes);
   if (overfull >= 0) return { field: `pods.${overfull}.usageBytes`, message: aboveNode("A pod's usage") };
   const tooLarge = changes.findIndex(({ requestBytes = 0 }) => requestBytes > allocatableBytes);

@@ -179,7 +179,7 @@ export function keepReason({
     changed_template: `the template of ${holder} has amounts that no pod has run with yet`,
     late_samples: 'the newest samples are late, and no request is lowered until they arrive',
     earlier_unread: 'its usage in earlier weeks has not been read',
-    missing_data: 'data about its nodes or pods is missing, or still loading',
+    missing_data: 'data about its nodes or pods is missing',
   };
   return reasons[kind];
 }

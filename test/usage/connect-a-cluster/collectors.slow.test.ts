@@ -118,6 +118,8 @@ describe('with its defaults', () => {
       expect(report.findings.map(({ subject }) => subject)).toEqual([
         ...missing,
         ...(beyondSettings[id] ?? []),
+        // These stores have less than a day of data. Without kube-state-metrics, its days are not counted.
+        ...(id === 'google-managed' ? [] : ['look_back']),
       ]);
       if (id !== 'google-managed')
         expect(report.facts?.find((fact) => fact.id === 'evictions')?.state).toBe(
@@ -144,7 +146,10 @@ describe('with its defaults', () => {
 describe('with the settings that check prints', () => {
   test.each(Object.keys(withSettings) as (keyof typeof withSettings)[])('%s has all inputs', async (id) => {
     await expectRanked(id, false);
-    const findings = (beyondSettings[id] ?? []).map((subject) => ({ subject, severity: 'note' }));
+    const findings = [...(beyondSettings[id] ?? []), 'look_back'].map((subject) => ({
+      subject,
+      severity: 'note',
+    }));
     expect(await check(id)).toMatchObject({ findings, settings: null });
   });
 

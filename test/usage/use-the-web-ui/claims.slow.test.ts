@@ -215,19 +215,18 @@ describe.each(states)('with $name', ({ lacks, instead }) => {
     for (const [name, claim] of Object.entries(claims)) if (name !== lacks) expect(text).toMatch(claim);
   });
 
-  test.runIf(lacks === 'exactRank')('the CSV marks a rank as a bound', async () => {
-    expect(await csvCells(service.url, 'index')).toMatchObject({ rank: '1', rankIsLowerBound: 'true' });
-  });
+  if (lacks === 'exactRank')
+    test('the CSV marks a rank as a bound', async () => {
+      expect(await csvCells(service.url, 'index')).toMatchObject({ rank: '1', rankIsLowerBound: 'true' });
+    });
 
-  test.runIf(lacks === 'endCount')(
-    'a pod that is gone, the report and the CSV have unknown kills',
-    async () => {
+  if (lacks === 'endCount')
+    test('a pod that is gone, the report and the CSV have unknown kills', async () => {
       const { visit } = await openVisitor(service.url);
       expect(await visit(`#/pods/shop/${killed.name}`)).toContain('OOM kills are unknown');
       expect((await downloaded(service.url, 'html')).join('\n')).toContain('OOM kills: unknown');
       expect(await csvCells(service.url, 'cart')).toMatchObject({ oomKills: '' });
-    },
-  );
+    });
 
   if (lacks !== 'week') return;
   test('a verdict waits for the kills, and leaving its page cancels that request', async () => {

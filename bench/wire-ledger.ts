@@ -1,5 +1,6 @@
 /** The stand-in's answers to the queries of the ledger, which ask about hours and about parts of the pods. */
 import { parseDurationMs } from '../src/base/foundation/time.ts';
+import { endExpression } from '../src/rank/inputs/workloads/name-ends.ts';
 import {
   type BenchCluster,
   type BenchPod,
@@ -226,12 +227,12 @@ function indexOf(cluster: BenchCluster): PodIndex {
 /** The pods that the first selector of a query selects by name. */
 function podsIn(query: string, cluster: BenchCluster): readonly PastPod[] {
   const { byName, parts } = indexOf(cluster);
-  const selector = /\{(?:[^{}]|\{\d\})*\}/.exec(query)?.[0] ?? '';
+  const selector = /\{(?:"[^"]*"|[^"{}])*\}/.exec(query)?.[0] ?? '';
   const names = /\bpod=~?"([\w|-]+)"/.exec(selector)?.[1]?.split('|');
   if (names !== undefined) return names.flatMap((name) => byName.get(name) ?? []);
   let [key, pods] = ['', parts.get('') ?? []];
   for (const [matcher, operator, text = ''] of selector.matchAll(/\bpod(=~|!~)("[^"]+")/g)) {
-    const pattern = new RegExp(`^(${JSON.parse(text)})$`);
+    const pattern = endExpression(`(?:${JSON.parse(text)})`);
     key += matcher;
     pods = parts.getOrInsertComputed(key, () =>
       pods.filter(({ pod }) => pattern.test(pod.name) === (operator === '=~')),

@@ -3,6 +3,7 @@ import { makeCluster } from '../../../bench/cluster.ts';
 import { storedSeries } from '../../../bench/stored-series.ts';
 import { matrixBody, ruleFor, vectorHead, vectorRows, vectorTail } from '../../../bench/wire-answers.ts';
 import { type InputId, inputCatalogue, inputIds } from '../../../src/rank/inputs/catalogue/catalogue.ts';
+import { narrow } from '../../../src/rank/inputs/queries/scope.ts';
 import type { InputSpec } from '../../../src/rank/inputs/queries/source.ts';
 import { podUsageSources } from '../../../src/rank/inputs/queries/usage-sources.ts';
 import { fixedMoment } from '../../support/moment.ts';
@@ -64,12 +65,19 @@ describe('the stand-in for Prometheus in the benchmarks', () => {
     },
   );
 
-  it('answers a range query in the same form', async () => {
-    const query = podUsageSources[0].peakQuery(scope, '1h');
+  it.each([
+    ['all pods', scope],
+    [
+      'the names of one workload',
+      narrow(scope, [`pod=~"${cluster.pods[0]?.createdBy.name}-[a-z0-9]{5,10}"`]),
+    ],
+  ])('answers a range query about %s in the same form', async (_, some) => {
+    const query = podUsageSources[0].peakQuery(some, '1h');
     const seconds = String(endMs / 1000);
     const ours = comparable(
       [...matrixBody(query, cluster, { startMs: endMs, endMs, stepMs: 3_600_000 })].join(''),
     );
+    expect(ours.data.result).not.toEqual([]);
     expect(ours).toEqual(await ask('query_range', { query, start: seconds, end: seconds, step: '3600' }));
   });
 });

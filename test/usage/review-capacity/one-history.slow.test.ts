@@ -215,6 +215,9 @@ test('one answer skips all days that stand out, and gives the amount that the qu
   const screen = await run('shop/twice');
   const lastDay = formatDate(ago(12 - 35) + 3 * hourMs);
   expect(screen).toMatch(new RegExp(`more than now on \\d other days?, which counts until ${lastDay}`));
+  expect(screen).toMatch(
+    /should keep 4096Mi\. It peaked at 500Mi in the last 7 days, 12% of its request\. It used/,
+  );
   expect(screen).toContain('That holds its request at 4096Mi. Otherwise 688Mi would do');
   const reviewWith = (entry: string) =>
     commandOutput(nowMs, [

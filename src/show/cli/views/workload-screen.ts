@@ -149,7 +149,13 @@ function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layo
   const headline = advice?.requestBytes
     ? advice.step
     : (question?.step ?? `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`);
-  const usage = question?.why ?? usageText(figures, periodSeconds(snapshot));
+  // Other questions are about the window's peak, and name it themselves.
+  const isAboutEarlierPeak = snapshot.plan?.get(workloadKeyText(summary.workload))?.heldCut !== undefined;
+  const lacksRatio = !question?.why || isAboutEarlierPeak;
+  const usage = sentences(
+    lacksRatio && usageText(figures, periodSeconds(snapshot)),
+    question?.why ?? undefined,
+  ).join(' ');
   return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usage, layout)];
 }
 

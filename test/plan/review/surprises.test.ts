@@ -5,7 +5,7 @@ import { excessOfHours } from '../../../src/explain/sizing/time-over.ts';
 import { chooseWorkloads } from '../../../src/plan/review/choice.ts';
 import { reviewCapacity } from '../../../src/plan/review/review.ts';
 import { noFacts } from '../../../src/plan/review/workload-sizing.ts';
-import { usageText } from '../../../src/show/answers/workloads/workload-lead.ts';
+import { usageText } from '../../../src/show/answers/workloads/usage-text.ts';
 import { workloadFigures } from '../../../src/show/answers/workloads/workloads.ts';
 import { repeatedSettings } from '../../../src/show/cli/options/repeated-flags.ts';
 import { choiceOf } from '../../../src/show/cli/review/choice.ts';

@@ -165,6 +165,7 @@ describe('the service', () => {
       why: expect.stringMatching(peak),
       yaml: null,
     });
+    expect(advice?.why).toMatch(/^It peaked at 1500Mi in the last 7 days, 37% of its request\. It used/);
   });
 
   test('says what the patches of a fleet really free, as the review does', async () => {

@@ -37,8 +37,10 @@ import { recommendRequest, type requestSetters } from '../../../explain/sizing/r
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
+import { periodSeconds } from '../../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { bytesOrNull, type Unwritten } from '../schema.ts';
+import { usageText } from './usage-text.ts';
 
 export const requestAdvice = z.object({
   step: z.string().describe('Such as "Raise the request from 64Mi to 440Mi".'),
@@ -125,10 +127,13 @@ function heldCutQuestion(
   const entry = snapshot.plan?.get(workloadKeyText(summary.workload));
   if (entry === undefined || !isOnlyQuestion(entry)) return undefined;
   const [peak, choice, step = ''] = heldCutSentences(entry);
+  // A question takes the place of the sentence with the window's ratio.
+  const { peakBytes, requestBytes } = summary;
+  const usage = usageText({ peakBytes, requestBytes }, periodSeconds(snapshot));
   return {
     step: `Decide whether ${name} should keep ${formatMebibytes(summary.requestBytes ?? 0)}`,
     requestBytes: undefined,
-    why: `${peak} ${choice}`,
+    why: `${usage} ${peak} ${choice}`,
     note: step,
     answers: { first: step, command: undefined, others: undefined },
   };

@@ -1,13 +1,11 @@
 /** What the command and the page say first about a workload. */
 
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
-import { peakText } from '../../../base/foundation/peak.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
 import { isEnoughForCut } from '../../../explain/sizing/hourly-peaks.ts';
 import { statusName } from '../../../explain/sizing/plan-entry.ts';
-import { timeOverText } from '../../../explain/sizing/time-over.ts';
 import { isNamedAfter } from '../../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import type { WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
@@ -39,28 +37,6 @@ export function smallChangeText(row: LeadFigures): string | undefined {
   if (bytes < requestBytes && !isEnoughForCut({ observedHours: observedHours ?? 0, runDays }))
     return undefined;
   return `A change to the recommended ${formatMebibytes(bytes)} is not worth a restart.`;
-}
-
-/** @param lastSeconds is the period of the peak. */
-export function usageText(
-  { peakBytes, requestBytes, excessTimeRatio, timeOverRequestRatio, hadOtherRequests, lastRun }: LeadFigures,
-  lastSeconds: number,
-): string {
-  if (typeof peakBytes !== 'number')
-    return lastRun ? `Its last run peaked at ${lastRun}.` : 'Its peak is unknown.';
-  const peak = peakText({ bytes: peakBytes, lastSeconds });
-  if (!requestBytes) return `It peaked at ${peak}.`;
-  const over =
-    peakBytes > requestBytes &&
-    timeOverText({
-      excessTimeRatio: excessTimeRatio ?? undefined,
-      timeOverRequestRatio: timeOverRequestRatio ?? undefined,
-    });
-  const start = `It peaked at ${peak}, ${percentText(peakBytes / requestBytes)} of its request`;
-  if (!over) return `${start}.`;
-  return hadOtherRequests
-    ? `${start}, and was over it ${over}, not counting the hours that an earlier request covered.`
-    : `${start}, and was over it ${over}.`;
 }
 
 /** A pod without a node is in no snapshot, so only its name ties it to the workload. */

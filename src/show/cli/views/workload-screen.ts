@@ -29,7 +29,8 @@ import {
   ownerQuestionOf,
   requestAdviceOf,
 } from '../../answers/workloads/request-advice.ts';
-import { noStepText, smallerPodText, usageText, waitingText } from '../../answers/workloads/workload-lead.ts';
+import { usageText } from '../../answers/workloads/usage-text.ts';
+import { noStepText, smallerPodText, waitingText } from '../../answers/workloads/workload-lead.ts';
 import { workloadFigures } from '../../answers/workloads/workloads.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { type Block, commandField, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
@@ -149,13 +150,7 @@ function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layo
   const headline = advice?.requestBytes
     ? advice.step
     : (question?.step ?? `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`);
-  // Other questions are about the window's peak, and name it themselves.
-  const isAboutEarlierPeak = snapshot.plan?.get(workloadKeyText(summary.workload))?.heldCut !== undefined;
-  const lacksRatio = !question?.why || isAboutEarlierPeak;
-  const usage = sentences(
-    lacksRatio && usageText(figures, periodSeconds(snapshot)),
-    question?.why ?? undefined,
-  ).join(' ');
+  const usage = question?.why ?? usageText(figures, periodSeconds(snapshot));
   return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usage, layout)];
 }
 

@@ -10,13 +10,13 @@ import { periodSeconds } from '../../../rank/ranking/window-coverage.ts';
 import type { KillList } from '../../answers/incidents/kills.ts';
 import type { PodExplanation } from '../../answers/pods/pod-explanation.ts';
 import type { PodList } from '../../answers/pods/pods.ts';
+import { usageText } from '../../answers/workloads/usage-text.ts';
 import {
   clustersLead,
   killFixFlagText,
   noStepText,
   smallChangeText,
   smallerPodText,
-  usageText,
 } from '../../answers/workloads/workload-lead.ts';
 import type { WorkloadList, WorkloadPeaks, WorkloadRow } from '../../answers/workloads/workloads.ts';
 import type { Address } from '../address.ts';

@@ -10,7 +10,7 @@ import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { failedQuery, joinWorkloadFacts } from '../../rank/cluster/workloads/workload-facts.ts';
 import { stagedInputs } from '../../rank/inputs/catalogue/detail-inputs.ts';
 import type { Backend } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { collectReviewInputs } from '../../rank/inputs/refresh/collect.ts';
+import { type CollectedReview, collectReviewInputs } from '../../rank/inputs/refresh/collect.ts';
 import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../rank/ranking/snapshot.ts';
 import { groupPods } from '../../rank/ranking/workload-pods.ts';
@@ -65,8 +65,12 @@ export async function readForReview(
   const podSpecs = await readPodSpecs(source, context);
   return withPrometheus(source, context, async (backend) => {
     let week: ReportWeek | undefined;
-    async function readWeek(present: Snapshot, kept: KeptHistory): Promise<void> {
-      week = await readReportWeek(present, backend, { ...kept, isForReport: needsWeek });
+    let details: ReviewDetails | undefined;
+    async function sideWork(present: Snapshot, kept: KeptHistory): Promise<void> {
+      [week, details] = await Promise.all([
+        readReportWeek(present, backend, { ...kept, isForReport: needsWeek }),
+        askReviewDetails(present, backend, { needsMarks }),
+      ]);
     }
     const question = {
       atMs: context.clock(),
@@ -76,12 +80,13 @@ export async function readForReview(
       needsNodeDays,
       needsNamesakes,
       podSpecs,
-      sideWork: needsPools ? readWeek : undefined,
+      sideWork: needsPools ? sideWork : undefined,
     };
     const { snapshot, history } = await readPrometheus(source, backend, question);
     const copy = copyHistory(history, snapshot);
+    details ??= await askReviewDetails(snapshot, backend, { needsMarks });
     const [read, snapshotWithPools, unchecked, templateOf] = await Promise.all([
-      readReviewFacts({ snapshot, podSpecs, ...copy }, backend),
+      readReviewFacts({ snapshot, podSpecs, ...copy }, backend, details),
       week
         ? withPools(snapshot, week, backend).then((pooled) =>
             withClusterConstraints(pooled, source, context, backend.scope.list),
@@ -92,33 +97,37 @@ export async function readForReview(
     ]);
     // A report lists these failures itself.
     const failures = week && !needsWeek ? extraProblems(week.runner.states()) : [];
-    const facts = { ...read, templateOf, faults: failures.map(({ message }) => message) };
     return {
       snapshot: { ...snapshotWithPools, unchecked },
       week: week && { ...week, kills: copy.kills },
-      facts: needsMarks ? await withMarks(facts, snapshot, backend) : facts,
+      facts: { ...read, templateOf, faults: failures.map(({ message }) => message) },
     };
   });
 }
 
-/** Adds high-water marks, without which no lower limit is advised. */
-export async function withMarks(
-  facts: ReviewFacts,
-  snapshot: Snapshot,
+/** What only a review asks about the present. It needs no history, so it can be asked while that is read. */
+interface ReviewDetails {
+  readonly collected: CollectedReview;
+  /** Without high-water marks, no lower limit is advised. */
+  readonly marks: ReviewFacts['markOf'] | PrometheusError | undefined;
+}
+
+async function askReviewDetails(
+  { evaluatedAtMs: timeMs }: Snapshot,
   backend: Backend,
-): Promise<ReviewFacts> {
-  try {
-    return { ...facts, markOf: await readHighWaterMarks({ ...backend, timeMs: snapshot.evaluatedAtMs }) };
-  } catch (error) {
-    if (!(error instanceof PrometheusError)) throw error;
-    const failed = failedQuery(
-      'review_details',
-      'high-water marks',
-      stagedInputs.high_water_marks.cost,
-      error,
-    );
-    return { ...facts, unchecked: [...facts.unchecked, failed], failure: facts.failure ?? error };
-  }
+  { needsMarks }: Pick<ReviewNeeds, 'needsMarks'>,
+): Promise<ReviewDetails> {
+  const question = { ...backend, timeMs };
+  const [collected, marks] = await Promise.all([
+    collectReviewInputs(question),
+    needsMarks ? readHighWaterMarks(question).catch(asFailure) : undefined,
+  ]);
+  return { collected, marks };
+}
+
+function asFailure(error: unknown): PrometheusError {
+  if (error instanceof PrometheusError) return error;
+  throw error;
 }
 
 /** A copy of the history that a snapshot was ranked with. It stays valid when the ledger changes. */
@@ -156,12 +165,13 @@ export function copyHistory(history: LedgerHistory, snapshot: Snapshot): Omit<Sn
 export async function readReviewFacts(
   { snapshot, workloads, podSpecs }: SnapshotHistory & { readonly snapshot: Snapshot },
   backend: Backend,
+  details?: ReviewDetails,
 ): Promise<ReviewFacts> {
   const pods = snapshot.nodes.flatMap((node) => node.pods.map(({ pod }) => pod));
-  const collected = await collectReviewInputs({ ...backend, timeMs: snapshot.evaluatedAtMs });
+  const { collected, marks } = details ?? (await askReviewDetails(snapshot, backend, { needsMarks: true }));
   const joined = joinWorkloadFacts(collected, pods);
   const clusters = clustersIn(snapshot.nodes);
-  return buildFacts({
+  const facts = buildFacts({
     snapshot,
     podSpecs,
     withoutLimits: new Set(clusters.filter(joined.lacksAmounts).map((cluster) => cluster ?? '')),
@@ -172,6 +182,9 @@ export async function readReviewFacts(
       source: 'prometheus',
     },
   });
+  if (!(marks instanceof PrometheusError)) return marks ? { ...facts, markOf: marks } : facts;
+  const failed = failedQuery('review_details', 'high-water marks', stagedInputs.high_water_marks.cost, marks);
+  return { ...facts, unchecked: [...facts.unchecked, failed], failure: facts.failure ?? marks };
 }
 
 /** A running cluster and files have containers, but no history and not the CPU of nodes. */

@@ -19,7 +19,7 @@ import {
   knownWindowCoverage,
 } from '../../../rank/ranking/window-coverage.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
-import { readReviewFacts, withMarks } from '../../../sources/review/review.ts';
+import { readReviewFacts } from '../../../sources/review/review.ts';
 import { selectionOf } from '../../../sources/workloads/other-clusters.ts';
 import { readSharers } from '../../../sources/workloads/shared-cuts.ts';
 import { reviewPatches } from '../../report/patch.ts';
@@ -84,7 +84,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
   const part = cluster === undefined ? whole : partOf(whole, cluster);
   const snapshot =
     reviewedCluster(wanted) === undefined ? whole : { ...part, namesakes: busierClustersOf(whole) };
-  const facts = await withMarks(await readReviewFacts({ ...history, snapshot }, backend), snapshot, backend);
+  const facts = await readReviewFacts({ ...history, snapshot }, backend);
   if (facts.failure !== undefined) throw incomplete(describeError(facts.failure));
   const review = reviewCapacity(snapshot, facts, sizingSettings(snapshot));
   if (namespace !== undefined && !review.workloads.some(({ workload }) => workload.namespace === namespace))

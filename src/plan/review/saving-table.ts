@@ -16,7 +16,7 @@ export const savingReasons = {
   set_elsewhere: { words: 'set elsewhere', step: 'review --write FOLDER edits or names it' },
   busier_cluster: {
     words: 'another cluster needs more',
-    step: 'separate files, and review.environment',
+    step: 'separate files, review.environment, then --write',
   },
   unsafe: { words: 'not safe now', step: 'review --verbose says why' },
   little_evidence: { words: 'too little evidence yet', step: '' },

@@ -4,17 +4,26 @@ import { dayMs, mi } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
 import type { PoolList } from '../../../src/show/answers/pools/pools.ts';
 import type { WorkloadList } from '../../../src/show/answers/workloads/workloads.ts';
-import { repositoryWith } from '../../plan/repository/sample-repository.ts';
+import { filesIn, repositoryWith } from '../../plan/repository/sample-repository.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';
 import type { ReviewJson } from '../../support/review.ts';
 import { startServiceAt } from '../../support/service.ts';
 import { ago, nowMs, release, storeOf } from './month.ts';
-import { loadTestMs, manifests, unusedMemory } from './unused-memory.ts';
+import {
+  crowdedNode,
+  kafkaConnect,
+  loadTestMs,
+  manifestOf,
+  manifests,
+  unusedMemory,
+  writtenMs,
+} from './unused-memory.ts';
 
 function* allSeries() {
   yield* unusedMemory({ store: 'one' });
+  yield* crowdedNode({ store: 'crowded' });
   for (const [cluster, usage] of Object.entries({ prod: 2000, staging: 500 }))
     yield* storeOf({ labels: { store: 'fleet', cluster }, pods: [release('shop/api', usage)], from: 8 });
 }
@@ -25,10 +34,10 @@ beforeAll(async () => {
 });
 afterAll(() => prometheus?.stop());
 
-async function run(args: readonly string[], { store = 'one', atMs = nowMs } = {}) {
+async function run(args: readonly string[], { store = 'one', atMs = nowMs, url = prometheus.url } = {}) {
   const session = startSession({ nowMs: atMs, environment: { PATH: process.env.PATH ?? '' } });
   onTestFinished(session.end);
-  const source = [`--prometheus.url=${prometheus.url}`, `--prometheus.selector=store="${store}"`];
+  const source = [`--prometheus.url=${url}`, `--prometheus.selector=store="${store}"`];
   const { status, stdout, stderr } = await session.run(...args, ...source);
   expect(status, stderr).toBe(0);
   return stdout;
@@ -38,6 +47,19 @@ const reviewWith = async (flags: string[], where = {}): Promise<ReviewJson> =>
   JSON.parse(await run(['review', '-o', 'json', ...flags], where));
 const inMi = (rows: ReviewJson['savings'] = []) =>
   Object.fromEntries(rows.map(({ reason, workloads, bytes }) => [reason, [workloads, bytes / mi(1)]]));
+
+/** Runs `review --write`, and returns the pull request, and the new request in each edited file. */
+async function write(files: Record<string, string>, flags: string[], where = {}) {
+  const root = repositoryWith(files);
+  const text = await run(['review', '--write', root, ...flags], where);
+  const requests = Object.entries(filesIn(root))
+    .filter(([name, edited]) => edited !== files[name])
+    .map(
+      ([name, edited]) =>
+        [name.replace('.yaml', ''), Number(/requests:\s+memory: (\d+)Mi/.exec(edited)?.[1])] as const,
+    );
+  return { text, requests: Object.fromEntries(requests) };
+}
 
 const table = {
   ready: [8, 7 * 2400 + 3520],
@@ -91,6 +113,54 @@ test('a workload with too little evidence is ready once it has a day of data', a
     (await reviewWith([], { atMs })).workloads.find(({ workload }) => workload === 'yesterday');
   expect(await rowAt(ago(0.5))).toMatchObject({ savingReason: 'little_evidence', savingBytes: mi(3520) });
   expect(await rowAt(nowMs)).toMatchObject({ savingReason: 'ready', savingBytes: mi(3520) });
+});
+
+test('--write frees the rows ready and set_elsewhere, and the changed cluster has only the others', async () => {
+  const files = {
+    ...manifests,
+    'shop/yesterday.yaml': manifestOf('shop/yesterday'),
+    'kafka/events-connect.yaml': kafkaConnect,
+  };
+  const { ready, set_elsewhere: elsewhere, ...rest } = table;
+  const { requests } = await write(files, [], { atMs: writtenMs });
+  const freedIn = (pattern: RegExp) =>
+    Object.entries(requests).reduce((sum, [id, request]) => sum + (pattern.test(id) ? 4096 - request : 0), 0);
+  expect(freedIn(/^shop\/(web|yesterday)/)).toBe(ready[1]);
+  expect(freedIn(/^kafka/)).toBe(elsewhere[1]);
+
+  const changed = await startPrometheusWith(unusedMemory({ store: 'one' }, requests), { blockDays: 80 });
+  onTestFinished(() => changed.stop());
+  // The edits also have the proven part of a cut that an earlier peak holds back.
+  const provenCut = 8192 - Number(requests['shop/cart']);
+  expect(inMi((await reviewWith([], { url: changed.url })).savings)).toEqual({
+    ...rest,
+    earlier_peak: [2, rest.earlier_peak[1] - provenCut],
+  });
+});
+
+test('the row busier_cluster moves to "ready" with separate files, review.environment and --write', async () => {
+  const [api, where] = [manifestOf('shop/api'), { store: 'fleet' }];
+  const shared = await write({ 'api.yaml': api }, [], where);
+  expect(shared.requests).toEqual({ api: 2240 });
+  expect(shared.text).toMatch(/\| +1\.8 GiB \| 1 workload \| ready /);
+  expect(shared.text).toMatch(/\| +3\.4 GiB \| 1 workload \| another cluster needs more .*--write/);
+  expect(shared.text).toContain('Requests can be lowered by up to 5.3 GiB');
+
+  const environments = ['{name: live, clusters: [prod]}', '{name: trial, clusters: [staging]}'];
+  const flags = environments.map((entry) => `--review.environment=${entry}`);
+  const separate = await write({ 'live/api.yaml': api, 'trial/api.yaml': api }, flags, where);
+  expect(separate.requests).toEqual({ 'live/api': 4096 - 1856, 'trial/api': 4096 - 3520 });
+  expect(separate.text).toContain('# Lower the memory of 1 workload: free 5.3 GiB');
+  // The table is left out if everything is ready.
+  expect(separate.text).not.toContain('Requests can be lowered');
+});
+
+test('the row unsafe moves to "ready" with the command that --verbose prints', async () => {
+  const where = { store: 'crowded' };
+  expect(inMi((await reviewWith([], where)).savings)).toEqual({ unsafe: [1, 7072] });
+  const verbose = (await run(['review', '--verbose'], where)).replace(/\s+/g, ' ');
+  const [, words = ''] = /a lower request would .*? evictrank review (.*? --[a-z-]+)/.exec(verbose) ?? [];
+  expect(inMi((await reviewWith(words.split(' '), where)).savings)).toEqual({ ready: [1, 7072] });
 });
 
 const peak = new RegExp(

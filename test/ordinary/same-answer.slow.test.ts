@@ -159,6 +159,7 @@ const questions: readonly Question[] = [
       'the report': savingsIn.report,
       "the API's capacity": savingsIn.api,
       'the metrics': savingsIn.metrics,
+      "Grafana's capacity": savingsIn.grafana,
     },
   },
   {

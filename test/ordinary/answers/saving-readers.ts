@@ -1,6 +1,7 @@
 /** These readers find the table of unused memory in each view. An answer is a row's amount and its number of workloads. */
 import { readableBytes } from '../../../src/base/foundation/byte-text.ts';
 import { savingReasonIds, savingReasons } from '../../../src/plan/review/saving-table.ts';
+import { grafana } from '../../dashboards/shown.ts';
 import type { Answers, Reader } from './question.ts';
 
 const shown = (amount: string, workloads: number | string): string =>
@@ -25,6 +26,13 @@ function ofText(text: string): Answers {
   return Object.fromEntries(answers);
 }
 
+/** Grafana rounds to other digits, so its text stands for the amount that it would write like that. */
+function ofGrafana(text = '', bytes = 0): string {
+  return text === grafana.formattedValueToString(grafana.getValueFormat('bytes')(bytes))
+    ? readableBytes(bytes)
+    : text;
+}
+
 export const savingsIn = {
   reviewJson: ({ review }) => ofRows(review.savings),
   screen: async ({ screen }) => ofText(await screen('review')),
@@ -40,4 +48,13 @@ export const savingsIn = {
         }),
       ),
     ),
+  grafana: async ({ table, review }) => {
+    const rows = await table({ file: 'capacity.json', title: 'Where requests can be lowered, all pools' });
+    const answers = savingReasonIds.map((id) => {
+      const row = rows.find(({ State }) => State === savingReasons[id].words);
+      const bytes = review.savings.find(({ reason }) => reason === id)?.bytes;
+      return [id, row ? shown(ofGrafana(row.Memory, bytes), row.Workloads ?? '') : 'no row'];
+    });
+    return Object.fromEntries(answers);
+  },
 } satisfies Record<string, Reader>;

@@ -93,9 +93,9 @@ function podRows(one: TestPod): Row[] {
   ];
 }
 
-/** Has two days of the cluster `prod`. In `dev`, every pod uses 10 MiB. */
-export function startScrapes({ nodes, pods }: ClusterState): Promise<TestPrometheus> {
-  const ago = Array.from({ length: 2 * 1440 + 1 }, (_, i) => 2 * 1440 - i).filter(
+/** Has some days of the cluster `prod`. In `dev`, every pod uses 10 MiB. */
+export function startScrapes({ nodes, pods }: ClusterState, days = 2): Promise<TestPrometheus> {
+  const ago = Array.from({ length: days * 1440 + 1 }, (_, i) => days * 1440 - i).filter(
     (one) => one <= 120 || one % 4 === 0,
   );
   const timesMs = ago.map((minutes) => lastScrapeMs - minutes * 60_000);

@@ -251,6 +251,28 @@ describe("a name's screen", () => {
   });
 });
 
+describe('a cut that an earlier peak holds back', () => {
+  const lessMi = (minutesAgo: number): number => (Math.abs(minutesAgo - 60 * 60) < 60 ? -2900 : 0);
+  const held: ClusterState = {
+    nodes: [{ name: 'n1' }],
+    pods: [{ name: 'orders', node: 'n1', requestMi: 4096, usedMi: 500, lessMi }],
+  };
+  let store: TestPrometheus;
+  beforeAll(async () => {
+    store = await startScrapes(held, 3);
+  });
+  afterAll(() => store?.stop());
+
+  it('names no amount below what a pod uses now', async () => {
+    const screenAt = async (usedMi: number): Promise<string> => {
+      const run = await startKubelets(withPod('orders', { usedMi }, held), store);
+      return oneLine((await run('shop/orders')).stdout);
+    };
+    expect(await screenAt(500)).toContain('576Mi would do');
+    expect(await screenAt(3000)).not.toContain('would do');
+  });
+});
+
 describe('the deadline', () => {
   /** Answers all waiting queries at once, and moves the clock, when no new one has come for a while. */
   function roundTrips(tripMs: number, quietMs = 700): QueryGate {

@@ -88,9 +88,10 @@ export function withPresentFacts(
   const { requestBytes = 0, recommendedRequestBytes = Infinity, oomKills = 0 } = summary;
   const usageBytes = highestReplicaUsage(key, snapshot);
   const newKills = countNewKills(pod, week, present);
+  // The question about an earlier peak names a lower amount than the recommended one.
+  const lowestBytes = snapshot.plan?.get(key)?.heldCut?.requestBytes ?? recommendedRequestBytes;
   const withholdsCut =
-    recommendedRequestBytes < requestBytes &&
-    (dangers.ofWorkload.length > 0 || usageBytes > recommendedRequestBytes);
+    lowestBytes < requestBytes && (dangers.ofWorkload.length > 0 || usageBytes > lowestBytes);
   const endangersNode = dangers.ofWorkload.some(({ workload }) => workload === undefined);
   const isOvertaken = withholdsCut || endangersNode || (newKills > 0 && oomKills === 0);
   const newLimits = changedLimits(summary, key, present);

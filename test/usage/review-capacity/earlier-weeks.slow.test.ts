@@ -389,6 +389,10 @@ describe("what a workload's own samples don't show", () => {
     expect(inMi(row?.recommendedRequestBytes)).toBe(want);
   });
 
+  test("a workload's screen doesn't show the limit of an earlier kill as a sample", async () => {
+    expect(await run('unsampled', 'crm/killed')).toMatch(/ earlier \S up to 2048Mi in an OOM kill on /);
+  });
+
   test.each([
     ['cut', 2500 - 64],
     ['raise', 2048],

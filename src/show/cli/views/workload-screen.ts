@@ -1,7 +1,7 @@
 /** One workload on one screen, with the sentences of its view in the web UI. Ratio alerts lead here. */
 
 import { formatAmount } from '../../../base/foundation/byte-text.ts';
-import { formatDate, hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { earliest } from '../../../base/kubelet/place.ts';
 import type { Action } from '../../../explain/advice/remedies/commands.ts';
@@ -14,6 +14,7 @@ import { spanText } from '../../../explain/dangers/wording.ts';
 import { isForMemory } from '../../../explain/incidents/evictions.ts';
 import { momentOf } from '../../../explain/incidents/pod-end.ts';
 import { nearLimitAdvice } from '../../../explain/sizing/limit-peak.ts';
+import { earlierPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { cacheNote } from '../../../explain/sizing/page-cache.ts';
 import { peaksOverRequest } from '../../../explain/sizing/time-over.ts';
 import { firstPlaces } from '../../../plan/review/excess.ts';
@@ -166,10 +167,10 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
   const { lookBack } = summary;
   const hasHigherRun = summary.hourly && lookBack?.runs && lookBack.highDays;
   const isNamed = hasHigherRun || snapshot.plan?.get(workloadKeyText(summary.workload))?.heldCut;
-  const { peakBytes, atMs = 0 } = (isNamed && lookBack) || {};
   const earlier =
-    peakBytes &&
-    `${sparkline([peakBytes], { leastTop: requestBytes ?? 0 })}  ${formatAmount(peakBytes)} on ${formatDate(atMs)}`;
+    isNamed &&
+    lookBack?.peakBytes &&
+    `${sparkline([lookBack.peakBytes], { leastTop: requestBytes ?? 0 })}  ${earlierPeakText(lookBack)}`;
   return [
     ...field('earlier', earlier || undefined, layout),
     ...field(spanText(1000 * periodSeconds(snapshot)), text, layout),

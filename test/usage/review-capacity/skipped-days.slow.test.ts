@@ -127,6 +127,13 @@ test('peaks and ratios stay as they were measured', async () => {
   );
 });
 
+test('a review says that its lower requests leave out skipped days', async () => {
+  const noteOf = async (...flags: string[]): Promise<string | undefined> =>
+    /Lower requests cover .*?\./s.exec(await run('review', ...flags))?.[0].replace(/\s+/g, ' ');
+  expect(await noteOf()).toMatch(/the last \d+ days\.$/);
+  expect(await noteOf(...skips)).toMatch(/the last \d+ days, except on skipped days\.$/);
+});
+
 test('a snapshot lowers nothing once its skipped days count again', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-'));
   const file = join(folder.path, 'snapshot.json');

@@ -5,7 +5,7 @@ import { type Tally, tallyOf, tallyText } from '../../base/foundation/tally.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { PlanTotals } from '../../plan/review/plan-totals.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
-import { type Totals, totalsOf, withPatches } from '../../plan/review/totals.ts';
+import { type Totals, totalsOf, withPatches, withPlan } from '../../plan/review/totals.ts';
 import { amountsOf } from '../../plan/review/workload-amounts.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -21,7 +21,7 @@ import { isFleetReport } from './fleet-total.ts';
 import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
 import { freedByPlan, pricedWorkloads, priceOfRequests, savedBytes } from './savings.ts';
-import { plannedTotals, shownTotals } from './scope.ts';
+import { plannedTotals } from './scope.ts';
 import { killTally, mayMissEvictions, ownEvictions, ownKills, workloadOf } from './window-events.ts';
 
 /** All costs are per month. */
@@ -44,7 +44,7 @@ export function plannedAmounts(report: Report, workloads?: readonly WorkloadRevi
   if (plan === undefined) return null;
   return {
     ...plan,
-    costs: price === undefined ? null : costsOf(workloads, price, report, true),
+    costs: price === undefined ? null : costsOf(workloads, price, report, withPlan),
   };
 }
 
@@ -56,19 +56,21 @@ interface GroupTotals extends TeamRow {
   readonly plan: PlannedAmounts | null;
 }
 
-/** @param isPlanned if false, the amounts are those of all recommendations. */
+/** @param planned chooses the amounts of the plan. Without it, they are those of all recommendations. */
 export function costsOf(
   workloads: readonly WorkloadReview[] | undefined,
   price: Price,
   report: Report,
-  isPlanned = false,
+  planned?: typeof withPlan,
 ): Costs {
   const { matching = report.workloads } = report;
-  const sumOf = (some: readonly WorkloadReview[]): Totals =>
-    isPlanned ? shownTotals(report, some) : totalsOf(some.map(amountsOf));
+  const sumOf = (some: readonly WorkloadReview[]): Totals => {
+    const totals = totalsOf(some.map(amountsOf));
+    return planned?.(totals, plannedTotals(report, some)) ?? totals;
+  };
   const { requestedBytes, freedBytes, addedBytes } = sumOf(workloads ?? matching);
   const priced = sumOf(pricedWorkloads(report, workloads));
-  const clusterBytes = isPlanned ? freedByPlan(report) : report.cluster.freedBytes;
+  const clusterBytes = planned ? freedByPlan(report) : report.cluster.freedBytes;
   const cost = (bytes: number | null): number | null => (bytes === null ? null : costOf(bytes, price));
   return {
     requested: cost(requestedBytes),
@@ -78,18 +80,11 @@ export function costsOf(
   };
 }
 
-type GroupOrder = (rows: readonly GroupTotals[]) => readonly GroupTotals[];
-
-/** Machine-readable output has its rows in this order. */
-const largestFirst: GroupOrder = (rows) =>
-  sortBy(rows, ({ requestedBytes }) => requestedBytes, { isDescending: true });
-
-/** @param mostRows if there are more groups, the last row has the sum of the rest. */
-export function groupTotals(
-  report: Report,
-  mostRows = Infinity,
-  order = largestFirst,
-): readonly GroupTotals[] {
+/**
+ * @param mostRows if there are more groups, the last row has the sum of the rest.
+ * @param isForTable is true for the amounts and costs of the patches, which also decide the order.
+ */
+export function groupTotals(report: Report, mostRows = Infinity, isForTable = false): readonly GroupTotals[] {
   const { teamOf, price, workloads, matching = workloads } = report;
   const groupOf = (workload: WorkloadKey): string =>
     teamOf ? (teamOf(workload) ?? '') : fullName({ cluster: workload.cluster, name: workload.namespace });
@@ -100,21 +95,26 @@ export function groupTotals(
     const reviews: readonly WorkloadReview[] = groups.flatMap((group) => members.get(group) ?? []);
     const totals = totalsOf(reviews.map(amountsOf));
     const evictions = groups.reduce((sum, group) => sum + (evicted.get(group)?.length ?? 0), 0);
+    const plan = plannedAmounts(report, reviews);
     return {
       name: name || null,
-      ...totals,
+      ...(isForTable ? withPatches(totals, plan ?? undefined) : totals),
       allWorkloads: reviews.length,
       evictions: tallyOf(evictions, mayMissEvictions(report)),
       oomKills: killTally(
         groups.flatMap((group) => killed.get(group) ?? []),
         reviews,
       ),
-      costs: price === undefined ? null : costsOf(reviews, price, report),
-      plan: plannedAmounts(report, reviews),
+      costs:
+        price === undefined ? null : costsOf(reviews, price, report, isForTable ? withPatches : undefined),
+      plan,
     };
   };
   const names = [...new Set([...members.keys(), ...evicted.keys(), ...killed.keys()])].sort(compareText);
-  const rows = order(names.map((name) => rowOf(name, [name])));
+  const all = names.map((name) => rowOf(name, [name]));
+  const rows = isForTable
+    ? mostFreedFirst(all)
+    : sortBy(all, ({ requestedBytes }) => requestedBytes, { isDescending: true });
   if (rows.length <= mostRows) return rows;
   const rest = rows.slice(mostRows - 1).map(({ name }) => name ?? '');
   return [...rows.slice(0, mostRows - 1), rowOf(`(${rest.length} others)`, rest)];
@@ -126,16 +126,11 @@ interface GroupTable {
   readonly rows: readonly GroupTotals[];
 }
 
-function asPlanned(row: GroupTotals): GroupTotals {
-  return { ...row, ...withPatches(row, row.plan ?? undefined), costs: row.plan?.costs ?? row.costs };
-}
-
 /** Undefined for a single group, whose totals are those of the report. */
 export function groupTable(report: Report, mostRows?: number): GroupTable | undefined {
   const { teamOf, price } = report;
   const hasTeams = teamOf !== undefined;
-  const order: GroupOrder = (all) => mostFreedFirst(all.map(asPlanned));
-  const rows = groupTotals(report, mostRows, order).map(asPlanned);
+  const rows = groupTotals(report, mostRows, true);
   if (rows.length < 2) return undefined;
   const number = (
     title: string,

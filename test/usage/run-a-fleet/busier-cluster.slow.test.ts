@@ -51,6 +51,11 @@ describe('commands', () => {
     expect((await run('busy', 'review', '--cluster=prod-us', '-o', format)).text).toContain(outside);
   });
 
+  it('a cut that the patches leave out saves no money in the table of namespaces', async () => {
+    const { stdout } = await run('busy', 'review', '-n', 'shop', '--price-per-gib=100EUR', '-o', 'markdown');
+    expect(stdout).toMatch(/^\| prod-us\/shop \| 1 \| 1 GiB \| 0 \|.* 0 EUR \|$/m);
+  });
+
   it("the workload's screen names it", async () => {
     expect((await run('busy', 'prod-us/shop/api')).text).toContain(outside);
   });

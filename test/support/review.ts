@@ -22,8 +22,12 @@ export function reviewOutput(
 }
 
 /** Standard output of a command. Rejects with its standard error if it fails. */
-export async function commandOutput(nowMs: number, args: readonly string[]): Promise<string> {
-  const session = startSession({ nowMs });
+export async function commandOutput(
+  nowMs: number,
+  args: readonly string[],
+  environment: Record<string, string> = {},
+): Promise<string> {
+  const session = startSession({ nowMs, environment });
   const { status, stdout, stderr } = await session.run(...args);
   session.end();
   if (status !== 0) throw new Error(`exit code ${status}: ${stderr}`);

@@ -11,7 +11,7 @@ export const savingReasons = {
     words: 'the request equals the limit',
     step: 'set review.keep-limits, or add --keep-limits',
   },
-  guaranteed: { words: 'the limit must fall too', step: 'add --limits, if the review advises it' },
+  guaranteed: { words: 'the limit must fall too', step: '--limits alone, if the review advises it' },
   earlier_peak: { words: 'an earlier peak', step: 'review --verbose asks their owners' },
   set_elsewhere: { words: 'set elsewhere', step: 'review --write FOLDER edits or names it' },
   busier_cluster: {

@@ -8,6 +8,7 @@ import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
 import { dayMs, gi, hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
 import type { WorkloadList } from '../../../src/show/answers/workloads/workloads.ts';
+import { repositoryWith } from '../../plan/repository/sample-repository.ts';
 import { clusterOf } from '../../support/cluster.ts';
 import { fixedMoment } from '../../support/moment.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
@@ -49,6 +50,7 @@ const stories: Record<string, [ContainerSpec, skip: string]> = {
     day(2),
   ],
   runaway: [{ request: mi(1024), usage: usageOf(790, [2, 12, 6000]) }, day(2)],
+  short: [{ request: mi(512), usage: usageOf(790, [2, 12, 3000]) }, day(2)],
   'all-skipped': [oversized(), `${day(15)}/${day(0)}`],
 };
 const pods = Object.entries(stories).map(
@@ -132,6 +134,27 @@ test('a review says that its lower requests leave out skipped days', async () =>
     /Lower requests cover .*?\./s.exec(await run('review', ...flags))?.[0].replace(/\s+/g, ' ');
   expect(await noteOf()).toMatch(/the last \d+ days\.$/);
   expect(await noteOf(...skips)).toMatch(/the last \d+ days, except on skipped days\.$/);
+});
+
+test('a pull request says that a higher request leaves out skipped days', async () => {
+  const manifest = `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: short, namespace: shop}
+spec:
+  template:
+    spec:
+      containers:
+        - name: app
+          image: app
+          resources:
+            requests:
+              memory: 512Mi
+`;
+  const root = repositoryWith({ 'short.yaml': manifest });
+  const args = ['review', '--write', root, `--prometheus.url=${prometheus.url}`, ...skips];
+  expect(await commandOutput(nowMs, args, { PATH: process.env.PATH ?? '' })).toContain(
+    'The new requests cover the peak of 1 workload, except on skipped days.',
+  );
 });
 
 test('a snapshot lowers nothing once its skipped days count again', async () => {

@@ -3,19 +3,15 @@
  * recreates its pods under the same names. Samples outside a pod's lifetime belong to another pod.
  */
 
-/** If either time is unknown, the lifetime has no bound on that side. */
-interface Lifetime {
-  readonly createdAtMs?: number | undefined;
-  readonly endedAtMs?: number | undefined;
-}
-
 export interface PodName {
   readonly cluster?: string | undefined;
   readonly namespace: string;
   readonly name: string;
 }
 
-export interface PodIdentity extends PodName, Pick<Lifetime, 'createdAtMs'> {
+export interface PodIdentity extends PodName {
+  /** If it is unknown, the pod's life has no known start. */
+  readonly createdAtMs?: number | undefined;
   readonly uid?: string | undefined;
 }
 

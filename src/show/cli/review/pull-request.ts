@@ -299,6 +299,7 @@ function benefitOf(proposals: readonly Proposal[], nodes: Snapshot['nodes']): re
     const peakBytes = review.hourly?.peakBytes ?? 0;
     return cutOffText(review) === undefined && requestBytes < peakBytes && peakBytes <= newRequestBytes;
   });
+  const skipped = covered.map(({ change }) => exceptSkippedDays(change.review)).find(Boolean) ?? '';
   const verb =
     raised.length === edited.length ? 'Raise' : lowered.length === edited.length ? 'Lower' : 'Change';
   const sums = sentences(
@@ -307,7 +308,7 @@ function benefitOf(proposals: readonly Proposal[], nodes: Snapshot['nodes']): re
   );
   const title = `${verb} the memory of ${workloadsIn(edited)}${sums.length > 0 ? `: ${sums.join(', ')}` : ''}`;
   const effects = sentences(
-    covered.length > 0 && `The new requests cover the peak of ${workloadsIn(covered)}.`,
+    covered.length > 0 && `The new requests cover the peak of ${workloadsIn(covered)}${skipped}.`,
     covered.length > 0 &&
       !onlyKernelKills(nodes) &&
       'The kubelet evicts pods that exceed their request first.',

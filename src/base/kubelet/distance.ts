@@ -39,13 +39,15 @@ export function limitDistance(danger: DistanceField): Distance {
   return { atLeast, atMost: atLeast };
 }
 
-/** The distance of whichever pod is evicted first. */
+/** The distance of whichever pod is evicted first. A pod with only an upper bound may be evicted at any time. */
 export function nearestOf(distances: readonly Distance[]): Distance {
   const lowest = (end: keyof Distance): number | undefined => {
     const known = distances.flatMap((distance) => distance[end] ?? []);
     return known.length === 0 ? undefined : known.reduce((a, b) => Math.min(a, b));
   };
-  return { atLeast: lowest('atLeast'), atMost: lowest('atMost') };
+  const isOpen = distances.some(({ atLeast, atMost }) => atLeast === undefined && atMost !== undefined);
+  const atMost = lowest('atMost');
+  return { atLeast: isOpen && atMost !== 0 ? undefined : lowest('atLeast'), atMost };
 }
 
 /** Sorts pods by their distance for memory. */

@@ -24,8 +24,8 @@ export interface Generation {
 /**
  * - `level`: the usage came with a release, or was the ordinary level for a week.
  * - `growth`: it grew from the start of the pods, and never leveled off.
- * - `unplaced`: it was there when the data begins, or a setting may have switched it on, so it may return. It raises nothing,
- *   but a cut must cover it.
+ * - `unplaced`: it may return, because it was there when the data begins, a setting may have switched it on, or newer pods are
+ *   growing back to it. It raises nothing, but a cut must cover it.
  */
 export type EndedUsage = 'level' | 'growth' | 'unplaced';
 
@@ -46,6 +46,7 @@ const maxEpisodes = 2;
 export function findEndedUsage(all: readonly Generation[]): ReadonlyMap<Generation, EndedUsage> {
   const ended = new Map<Generation, EndedUsage>();
   const episodes = new Set<Generation>();
+  const planned = plannedIn(all);
   for (const one of sortBy(all, lastHourOf, { isDescending: true })) {
     const newer = all.filter((other) => lastHourOf(other) > lastHourOf(one) && !ended.has(other));
     const calm = hourlyPeaksAfter(lastHourOf(one), newer);
@@ -53,13 +54,17 @@ export function findEndedUsage(all: readonly Generation[]): ReadonlyMap<Generati
     if (!hasEnded(one, { calm, newer }, scene) || continuesLoad(one, scene)) continue;
     const origin = originOf(one, scene);
     if (origin === undefined) continue;
-    ended.set(one, mayBePlanned(one, all) ? 'unplaced' : origin.usage);
+    const mayReturn = planned.includes(one) || (origin.usage === 'level' && growsBack(one, newer));
+    ended.set(one, mayReturn ? 'unplaced' : origin.usage);
     if (origin.release && !one.isRolledBack) episodes.add(origin.release);
   }
   const leaks = leaksIn(ended);
   const growths = leaks.filter((one) => !leaks.some((other) => isSoonAfter(one, other))).length;
+  // Growth that came back once may only pause for the weekend.
+  const calmHours = highest(all.map(lastHourOf)) - highest(leaks.map(lastHourOf));
+  const maxGrowths = calmHours < hoursAfterLevel ? 1 : maxEpisodes;
   const isRare = (usage: EndedUsage): boolean =>
-    (usage === 'growth' ? growths : episodes.size) <= maxEpisodes;
+    usage === 'growth' ? growths <= maxGrowths : episodes.size <= maxEpisodes;
   return new Map([...ended].filter(([one, usage]) => one.isRolledBack || isRare(usage)));
 }
 
@@ -69,10 +74,12 @@ const leaksIn = (ended: Scene['ended']): Generation[] =>
 const isSoonAfter = (one: Generation, other: Generation): boolean =>
   firstHourOf(other) < firstHourOf(one) && firstHourOf(one) < lastHourOf(other) + hoursAfterLeak;
 
-/** A setting that is switched on for a month end, and off again, looks like a rollback. */
-function mayBePlanned(one: Generation, all: readonly Generation[]): boolean {
-  const isLong = one.isRolledBack && one.hours.length > trialHours;
-  return isLong && all.some((next) => follows(next, one) && next.images === one.images);
+/** A setting that is switched on for a month end or on a schedule, and off again, looks like a rollback. */
+function plannedIn(all: readonly Generation[]): readonly Generation[] {
+  const settings = all.filter(
+    (one) => one.isRolledBack && all.some((next) => follows(next, one) && next.images === one.images),
+  );
+  return settings.filter(({ hours }) => hours.length > trialHours || settings.length > maxEpisodes);
 }
 
 interface Scene {
@@ -157,11 +164,27 @@ function grewEachDay({ peaks }: Generation): boolean {
 /** Newer pods have lost a growth if they gain less than this share of it. */
 const leftShare = 0.25;
 
-/** Compares pods at the same age, because frequent releases cut a growth short. The longest life says most about it. */
+/** The longest life says most about a growth. */
+const longestPeaksOf = (all: readonly Generation[]): readonly number[] =>
+  all.reduce<readonly number[]>((most, { peaks }) => (peaks.length > most.length ? peaks : most), []);
+
+/** Compares pods at the same age, because frequent releases cut a growth short. */
 function growsStill(one: Generation, newer: readonly Generation[]): boolean {
-  const { peaks } = newer.reduce((a, b) => (b.peaks.length > a.peaks.length ? b : a));
+  const peaks = longestPeaksOf(newer);
   const spreadOf = (all: readonly number[]): number => highest(all) - Math.min(...all.slice(1));
   return !(spreadOf(peaks) < leftShare * spreadOf(one.peaks.slice(0, peaks.length)));
+}
+
+/** A cache may take this long to fill again. */
+const refillHours = 5 * ordinaryHours;
+
+/** Whether newer pods, at their pace from their first day to their last, reach the same peak again. */
+function growsBack(one: Generation, newer: readonly Generation[]): boolean {
+  const peaks = longestPeaksOf(newer);
+  if (one.isRolledBack || peaks.length < minShapeHours) return false;
+  const lastBytes = highest(peaks.slice(-24));
+  const hourlyBytes = (lastBytes - highest(peaks.slice(0, 24))) / (peaks.length - 24);
+  return lastBytes + refillHours * hourlyBytes >= highest(one.peaks);
 }
 
 interface Origin {
@@ -173,11 +196,14 @@ interface Origin {
 /** A shorter rest of a generation has no shape. */
 const minShapeHours = 48;
 
-/** Follows the usage back to its beginning. Returns undefined if load may have caused it. */
-function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)): Origin | undefined {
+/** New pods inherit load, but no leak. So if they start this many times as high as earlier ones did, load has built up. */
+const climbRatio = 1.5;
+
+/** Follows the usage of `judged` back to its beginning. Returns undefined if load may have caused it. */
+function originOf(one: Generation, scene: Scene, judged = one): Origin | undefined {
   const { all, highBytes } = scene;
   const firstHour = firstHourOf(one);
-  if (!isFromStart(one)) return undefined;
+  if (!isFromStart(one, scene)) return undefined;
   const isLasting = one.isRolledBack || lastsToEnd(one, highBytes);
   if (isLasting && startBytesOf(one) <= highBytes) {
     if (one.isRolledBack) return { usage: 'level' };
@@ -188,13 +214,15 @@ function originOf(one: Generation, scene: Scene, untilHour = endOf(one, scene)):
     if (isLeak(one) || isRestOfLeak(one, scene)) return { usage: 'growth' };
     const isRest = one.peaks.length < minShapeHours && startBytesOf(one) > highBytes;
     if (!isLasting) return isRest ? { usage: 'unplaced' } : undefined;
-    return { usage: one.isRolledBack || untilHour - firstHour >= ordinaryHours ? 'level' : 'unplaced' };
+    const isOrdinary = endOf(judged, scene) - firstHour >= ordinaryHours;
+    return { usage: one.isRolledBack || isOrdinary ? 'level' : 'unplaced' };
   }
   if (!isLasting) return undefined;
   const { before, handoverBytes } = handoverTo(one, all);
   if (before === undefined) return one.isRolledBack ? { usage: 'level' } : undefined;
   const wasThere = handoverBytes > Math.max(highBytes, startBytesOf(one) / endedRatio);
-  if (wasThere) return originOf(before, scene, untilHour);
+  const hasClimbed = startBytesOf(judged) > climbRatio * Math.max(highBytes, startBytesOf(before));
+  if (wasThere) return hasClimbed ? undefined : originOf(before, scene, judged);
   // A restart with the same images is no release, and may be timed to come just before the load.
   return one.isRolledBack || one.images !== before.images ? { usage: 'level', release: one } : undefined;
 }
@@ -218,7 +246,7 @@ function handoverTo(one: Generation, all: readonly Generation[]): Handover {
 function continuesLoad(one: Generation, scene: Scene): boolean {
   const { before, handoverBytes } = handoverTo(one, scene.all);
   if (one.isRolledBack || before === undefined || handoverBytes <= scene.highBytes) return false;
-  return !isFromStart(before) || continuesLoad(before, scene);
+  return !isFromStart(before, scene) || continuesLoad(before, scene);
 }
 
 /** Whether the start of the data may have cut off the start of these pods, whose successors grew as far. */
@@ -240,11 +268,12 @@ const noiseShare = 0.2;
 const trialHours = 6;
 
 /** Whether the usage was there at the start of the pods, or grew from it, without a calm before it and without a burst. */
-function isFromStart(one: Generation): boolean {
+function isFromStart(one: Generation, { highBytes }: Scene): boolean {
   const highs = runningHighs(one.peaks);
   const peaks = one.isRolledBack ? highs.slice(Math.min(trialHours, highs.length) - 1) : one.peaks;
   const noiseBytes = noiseShare * highest(peaks);
-  return !hasBurst(peaks, noiseBytes) && (isLeak(one) || !hasLateRise(peaks, noiseBytes));
+  const isSmooth = !hasBurst(peaks, noiseBytes, one.isRolledBack ? noiseBytes : highBytes);
+  return isSmooth && (isLeak(one) || !hasLateRise(peaks, noiseBytes));
 }
 
 function runningHighs(peaks: readonly number[]): number[] {
@@ -264,13 +293,17 @@ function hasLateRise(peaks: readonly number[], noiseBytes: number): boolean {
 
 /** A burst is this many times the usual change from hour to hour, and the change just before it. */
 const burstRatio = 2.5;
+/** A rise of this many times the usual change is no noise, however small it is next to a leak. */
+const outlierRatio = 6;
 
-function hasBurst(peaks: readonly number[], noiseBytes: number): boolean {
+/** @param harmlessBytes a rise within both this and the noise is ignored. */
+function hasBurst(peaks: readonly number[], noiseBytes: number, harmlessBytes: number): boolean {
   const changes = peaks.slice(1).map((bytes, i) => bytes - (peaks[i] ?? 0));
   const usualBytes = Float64Array.from(changes, Math.abs).sort()[(changes.length - 1) >> 1] ?? 0;
+  const leastBytes = Math.min(noiseBytes, Math.max(harmlessBytes, outlierRatio * usualBytes));
   return changes.some(
     (bytes, i) =>
-      i > 0 && bytes > Math.max(noiseBytes, burstRatio * Math.max(usualBytes, changes[i - 1] ?? 0)),
+      i > 0 && bytes > Math.max(leastBytes, burstRatio * Math.max(usualBytes, changes[i - 1] ?? 0)),
   );
 }
 

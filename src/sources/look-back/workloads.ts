@@ -201,7 +201,8 @@ async function readHours(
     const slots = peaksOf(place, ['pods', 'kills']).map(({ slot }) => slot);
     const hours = hoursOfSlots(slots, firstSlot);
     if (Math.min(settledHour, hours.last) <= (known.hours.get(key)?.lastHour ?? 0)) return [];
-    const mayHaveKills = peaksOf(place, ['kills']).length > 0;
+    // The hours reach into the window, so its kills must be there when they leave it.
+    const mayHaveKills = Boolean(summary.oomKills) || peaksOf(place, ['kills']).length > 0;
     return { ...names, place, hours, pods: Math.max(1, summary.replicas), mayHaveKills };
   });
   for (const [scope, some] of Map.groupBy(due, ({ place }) => place.scope)) {

@@ -135,6 +135,9 @@ const pods = [
 
 function* allSeries() {
   yield* storeOf({ labels: { store: 'one' }, pods, hasOwners: true });
+  const tight = { request: mi(2048), limit: mi(2048), restarts: killed(7.1) };
+  const leaving = releases('kills/leaving', [40, surge(1100, 1500, 20), tight]);
+  yield* storeOf({ labels: { store: 'leaving' }, pods: leaving, hasOwners: true });
   const inCluster = (store: string, cluster: string) => ({
     labels: { store, cluster },
     nodes: [cluster],
@@ -269,6 +272,15 @@ test('a second review has the same advice, and reads no earlier hours', async ()
   } finally {
     await proxy.stop();
   }
+});
+
+test('a kill that leaves the window between two reviews still holds the request', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-month-'));
+  const line = `review -o json --window.cache=${folder.path}/cache --prometheus.selector=store="leaving"`;
+  const args = [...line.split(' '), `--prometheus.url=${prometheus.url}`];
+  await commandOutput(nowMs - 10 * hourMs, args);
+  const later = JSON.parse(await commandOutput(nowMs, args));
+  expect(rowOf('kills/leaving', 'Deployment', later)?.recommendedRequestBytes).toBe(mi(2048));
 });
 
 test('a cluster that runs other requests under the same name holds no cut back', async () => {

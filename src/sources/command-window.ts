@@ -15,6 +15,8 @@ export interface WindowQuestion extends Pick<Needs, 'isCoreOnly' | 'shownPods' |
   readonly context?: SourceContext;
   /** Reads other history. In a small cluster it runs while the window is read, so its snapshot may lack peaks and workloads. */
   readonly sideWork?: ((snapshot: Snapshot, kept: KeptHistory) => Promise<void>) | undefined;
+  /** Reads what needs the finished snapshot, while the cache is checked and saved. */
+  readonly lastWork?: ((snapshot: Snapshot) => Promise<void>) | undefined;
 }
 
 /** What the cache fills and saves. */
@@ -31,7 +33,7 @@ interface CommandWindow extends Required<Pick<RefreshParts, 'readWindow'>>, Kept
 export async function createCommandWindow(
   source: PrometheusSource,
   backend: SourceBackend,
-  { subject, isCoreOnly = false, shownPods, duringWindow, sideWork, context }: WindowQuestion,
+  { subject, isCoreOnly = false, shownPods, duringWindow, sideWork, lastWork, context }: WindowQuestion,
 ): Promise<CommandWindow> {
   const { windowMs } = source.config;
   // The cache has the whole history of all pods up to now, so no other question may use it or add to it.
@@ -68,7 +70,8 @@ export async function createCommandWindow(
     async finish(snapshot) {
       if (!isSideBySide) await sideWork?.(snapshot, { ledger, lookedBack });
       // The file doesn't record that invalid peaks were dropped, so the next command would not report them.
-      if (snapshot.problems.every(({ kind }) => kind !== 'samples_dropped')) await ledger.save();
+      const isWhole = snapshot.problems.every(({ kind }) => kind !== 'samples_dropped');
+      await Promise.all([isWhole && ledger.save(), lastWork?.(snapshot)]);
     },
   };
 }

@@ -17,7 +17,9 @@ import type { RefreshParts } from './refresh-parts.ts';
 import { type Needs, type PrometheusSource, type Reusable, SourceError } from './source.ts';
 import type { SourceBackend } from './source-backend.ts';
 
-interface PrometheusQuestion extends Omit<Needs, 'scope'>, Pick<WindowQuestion, 'sideWork' | 'context'> {
+interface PrometheusQuestion
+  extends Omit<Needs, 'scope'>,
+    Pick<WindowQuestion, 'sideWork' | 'lastWork' | 'context'> {
   readonly atMs: number;
   /** The current time, if `atMs` is in the past. */
   readonly presentMs?: number | undefined;

@@ -72,6 +72,12 @@ export async function readForReview(
         askReviewDetails(present, backend, { needsMarks }),
       ]);
     }
+    let pooled: Snapshot | undefined;
+    const lastWork = async (finished: Snapshot): Promise<void> => {
+      if (week === undefined) return;
+      const known = await withPools(finished, week, backend);
+      pooled = await withClusterConstraints(known, source, context, backend.scope.list);
+    };
     const question = {
       atMs: context.clock(),
       context,
@@ -81,24 +87,20 @@ export async function readForReview(
       needsNamesakes,
       podSpecs,
       sideWork: needsPools ? sideWork : undefined,
+      lastWork,
     };
     const { snapshot, history } = await readPrometheus(source, backend, question);
     const copy = copyHistory(history, snapshot);
     details ??= await askReviewDetails(snapshot, backend, { needsMarks });
-    const [read, snapshotWithPools, unchecked, templateOf] = await Promise.all([
+    const [read, unchecked, templateOf] = await Promise.all([
       readReviewFacts({ snapshot, podSpecs, ...copy }, backend, details),
-      week
-        ? withPools(snapshot, week, backend).then((pooled) =>
-            withClusterConstraints(pooled, source, context, backend.scope.list),
-          )
-        : snapshot,
       snapshot.unchecked && withoutListed(snapshot.unchecked, backend.scope.list),
       listedTemplates(backend.scope.list),
     ]);
     // A report lists these failures itself.
     const failures = week && !needsWeek ? extraProblems(week.runner.states()) : [];
     return {
-      snapshot: { ...snapshotWithPools, unchecked },
+      snapshot: { ...(pooled ?? snapshot), unchecked },
       week: week && { ...week, kills: copy.kills },
       facts: { ...read, templateOf, faults: failures.map(({ message }) => message) },
     };

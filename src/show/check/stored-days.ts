@@ -1,24 +1,15 @@
 /** How many days of the look-back the store has, and what that means for lower requests. */
 import { dayMs } from '../../base/foundation/time.ts';
 import { count } from '../../base/foundation/words.ts';
-import { series } from '../../rank/inputs/queries/scope.ts';
-import { slotAt, slotMs, slotsPerDay, weeksIn } from '../../rank/inputs/queries/slots.ts';
+import { slotAt, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
+import { askStoredSlots } from '../../rank/inputs/queries/stored-slots.ts';
 import type { Finding, Probing } from './findings.ts';
 
-/** Counts the days on which the store has nodes, also in downsampled data. @throws PrometheusError */
-export async function countStoredDays(
-  { client, scope, evaluatedAtMs: timeMs }: Probing,
-  lookBackMs: number,
-): Promise<number> {
-  const query = `group(${series(scope, 'kube_node_info')})`;
-  const weeks = weeksIn({ first: slotAt(timeMs - lookBackMs), last: slotAt(timeMs) - 1 }).map(
-    async ({ first, last }) => {
-      const steps = { startMs: first * slotMs, endMs: last * slotMs, stepMs: slotMs };
-      const { rows } = await client.range({ id: 'check', query, ...steps, allowsDownsampled: true });
-      return rows[0]?.values ?? [];
-    },
-  );
-  return Math.round((await Promise.all(weeks)).flat().length / slotsPerDay);
+/** @throws PrometheusError */
+export async function countStoredDays(probing: Probing, lookBackMs: number): Promise<number> {
+  const { evaluatedAtMs: timeMs } = probing;
+  const slots = { first: slotAt(timeMs - lookBackMs), last: slotAt(timeMs) - 1 };
+  return Math.round((await askStoredSlots('check', [slots], probing)).length / slotsPerDay);
 }
 
 export function shortLookBack(storedDays: number, lookBackMs: number): Finding[] {

@@ -4,7 +4,8 @@ import { hourMs } from '../../base/foundation/time.ts';
 import { joiningSameQueries } from '../../base/prometheus/together.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { slotMs, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
+import { type SlotRange, slotMs, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
+import { askStoredSlots } from '../../rank/inputs/queries/stored-slots.ts';
 import type { UsageSource } from '../../rank/inputs/queries/usage-sources.ts';
 import {
   askNamedPeaks,
@@ -71,7 +72,7 @@ const isOwnCluster = ({ cluster }: Search, found: FoundPeaks): boolean =>
 
 /**
  * A day without any pod may have been missing from the store, as before a backfill. Returns whether such a day has pods now.
- * This reads no samples as long as it has none.
+ * Its pods are searched only once the store has its nodes.
  * @throws PrometheusError
  */
 export async function hasNewDays(all: readonly Search[], question: SearchQuestion): Promise<boolean> {
@@ -82,7 +83,9 @@ export async function hasNewDays(all: readonly Search[], question: SearchQuestio
   for (const { peaks } of read)
     for (const { bytes } of peaks.rows)
       for (const [i, one] of bytes.entries()) if (one > 0) empty.delete(peaks.first + i);
-  const days = rangesOf(empty).filter(({ first, last }) => last - first + 1 >= slotsPerDay - 1);
+  const daysIn = (slots: Iterable<number>): SlotRange[] =>
+    rangesOf(slots).filter(({ first, last }) => last - first + 1 >= slotsPerDay - 1);
+  const days = daysIn(await askStoredSlots(id, daysIn(empty), question));
   let isFound = false;
   const note = (search: Search, found: FoundPeaks): void => {
     isFound ||=

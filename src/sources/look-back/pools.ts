@@ -8,7 +8,9 @@ import { forHistory } from '../../base/prometheus/history-client.ts';
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import type { NodeTraits } from '../../rank/cluster/pools/pools.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
-import { slotAt } from '../../rank/inputs/queries/slots.ts';
+import type { QueryScope } from '../../rank/inputs/queries/scope.ts';
+import { slotAt, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
+import { askStoredSlots } from '../../rank/inputs/queries/stored-slots.ts';
 import { hoursIn, rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { LookedBack } from '../../rank/ledger/looked-back.ts';
 import { createNodeWeek } from '../../rank/ledger/node-week.ts';
@@ -43,10 +45,6 @@ export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly
     last: dayAt(Math.min(timeMs, timeMs - windowMs + longestUseMs)),
   };
   for (const day of known.keys()) if (day < wanted.first || day * dayMs > timeMs - hourMs) known.delete(day);
-  // The store may still get a day that had no series, and with it the rest of the days next to it.
-  const due = hoursIn(wanted).filter(
-    (day) => !known.has(day) || [day - 1, day, day + 1].some((near) => known.get(near)?.length === 0),
-  );
   const client = allowingDownsampled(forHistory(question.client));
   const { labels, matchers } = question.scope;
   const { isNarrowed } =
@@ -56,6 +54,11 @@ export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly
     isNarrowed || clusters.length > 1 ? await findEarlierNames(question, slots, clusters) : undefined;
   // A selector for one cluster hides the names that it may have had before.
   const scopes = isNarrowed && names ? [question.scope, names.scope] : [question.scope];
+  // The store may still get a day that had no series, and with it the rest of the days next to it.
+  const filled = await askFilledDays(scopes, question);
+  const due = hoursIn(wanted).filter(
+    (day) => !known.has(day) || [day - 1, day, day + 1].some((near) => filled.has(near)),
+  );
   await pLimit(nodes > maxNodesSideBySide ? 1 : 4).map(rangesOf(due, daysAtOnce), async (days) => {
     const endMs = Math.min(timeMs, days.last * dayMs);
     const period = { timeMs: endMs, windowMs: endMs - (days.first - 1) * dayMs };
@@ -71,6 +74,22 @@ export async function readPoolDays(question: PoolDaysQuestion): Promise<readonly
   });
   const days = hoursIn(wanted).flatMap((day) => known.get(day) ?? []);
   return names === undefined ? days : withLeftNames(days, names, clusters);
+}
+
+/** The days that had no series when they were read, and have nodes now. */
+async function askFilledDays(
+  scopes: readonly QueryScope[],
+  { client, known, timeMs }: PoolDaysQuestion,
+): Promise<ReadonlySet<number>> {
+  const empty = [...known].flatMap(([day, found]) => (found.length === 0 ? day : []));
+  const ranges = rangesOf(empty).map(({ first, last }) => ({
+    first: (first - 1) * slotsPerDay + 1,
+    last: Math.min(last * slotsPerDay, slotAt(timeMs) - 1),
+  }));
+  const slots = await Promise.all(
+    scopes.map((scope) => askStoredSlots('node_lives', ranges, { client, scope })),
+  );
+  return new Set(slots.flat().map((slot) => Math.ceil(slot / slotsPerDay)));
 }
 
 /** The highest of each pool. A day that is read again may have lost its first hours to the store's retention. */

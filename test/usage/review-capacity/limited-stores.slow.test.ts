@@ -103,6 +103,21 @@ test('the cache asks again for the days of pools that had no series', async () =
   expect(await advice(url, cache)).toEqual(withPeaks);
 });
 
+test('a second review asks only for nodes on the days that the store lacks', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-short-'));
+  const cache = `--window.cache=${folder.path}/cache`;
+  const asked: string[] = [];
+  const url = await through(({ form, endMs }) => {
+    if (endMs < ago(23) && form.has('query')) asked.push(form.get('query') ?? '');
+    return undefined;
+  });
+  await advice(url, cache);
+  asked.length = 0;
+  expect(await advice(url, cache)).toEqual(withPeaks);
+  expect(asked.length).toBeGreaterThan(0);
+  expect(asked.filter((query) => !query.includes('kube_node_info'))).toEqual([]);
+});
+
 test('no hour is lost if the store moves the steps of a range', async () => {
   // The first week of the look-back ends here.
   const endMs = Math.ceil(ago(28) / (6 * hourMs)) * 6 * hourMs;

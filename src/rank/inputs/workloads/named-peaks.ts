@@ -124,7 +124,9 @@ async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
   const text = (rangeMs: number): string => peakQuery(question, scope, formatDuration(rangeMs));
   const [startMs, endMs] = [slots.first * slotMs, ended * slotMs];
   // If the store moves the steps, only a further one shows a pod that ran in nothing but the last hours (see store-limits.ts).
-  const steps = { startMs, endMs: endMs + slotMs <= timeMs ? endMs + slotMs : endMs, stepMs: slotMs };
+  // It never moves a single step that has data.
+  const hasFurther = startMs < endMs && endMs + slotMs <= timeMs;
+  const steps = { startMs, endMs: hasFurther ? endMs + slotMs : endMs, stepMs: slotMs };
   const [range, running] = await Promise.all([
     startMs <= endMs && client.range({ id, query: text(slotMs), ...steps, allowsDownsampled }),
     ended < slots.last &&

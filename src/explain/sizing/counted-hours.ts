@@ -4,7 +4,7 @@ import type { HourRange } from '../../base/foundation/time.ts';
 import type { HourlyKill } from '../../rank/ledger/earlier-templates.ts';
 import { higherHours, highest, listHours, placesWithData } from '../../rank/ledger/hour-rows.ts';
 import { minAgeHours, type Template } from '../../rank/ledger/ledger.ts';
-import { type EndedUsage, endedRatio, findEndedUsage, type Generation } from './ended-usage.ts';
+import { endedRatio, findEndedUsage, type Generation } from './ended-usage.ts';
 import { type RevisionNotes, releasesOf } from './rollbacks.ts';
 import {
   addedBytes,
@@ -31,6 +31,8 @@ export interface CountedPast {
   readonly counted: readonly CountedTemplate[];
   /** What a lower amount must cover. It is the same list, unless usage has ended that may return. */
   readonly covered: readonly CountedTemplate[];
+  /** What the ratio counts, if that is more than `counted`. It leaves out no usage that may return, except a rollback's. */
+  readonly shown: readonly CountedTemplate[] | undefined;
   readonly hadLeak: boolean;
   /** @param peakAt the index of the peak among the hours of the period. */
   notesFor(peakAt: number): RevisionNotes | undefined;
@@ -44,8 +46,8 @@ export function countPast(past: Past): CountedPast {
   const { undone, notesFor } = releasesOf(past, period);
   const generations = past.isInRuns ? [] : generationsOf(whole, undone, past);
   const ended = findEndedUsage(generations);
-  function without(usages: readonly EndedUsage[]): readonly CountedTemplate[] {
-    const isLeftOut = (one: Generation): boolean => usages.some((usage) => ended.get(one) === usage);
+  const isPlaced = (one: Generation): boolean => ended.has(one) && ended.get(one) !== 'unplaced';
+  function without(isLeftOut: (one: Generation) => boolean): readonly CountedTemplate[] {
     return whole.flatMap((one) => {
       const own = generations.filter(({ templates }) => templates.includes(one.template));
       if (!own.some(isLeftOut)) return one;
@@ -53,10 +55,13 @@ export function countPast(past: Past): CountedPast {
     });
   }
   const usages = new Set(ended.values());
-  const counted = withoutHours(ended.size === 0 ? whole : without(['level', 'growth', 'unplaced']), skipped);
+  const counted = withoutHours(ended.size === 0 ? whole : without((one) => ended.has(one)), skipped);
   return {
     counted,
-    covered: usages.has('unplaced') ? withoutHours(without(['level', 'growth']), skipped) : counted,
+    covered: usages.has('unplaced') ? withoutHours(without(isPlaced), skipped) : counted,
+    shown: usages.has('unplaced')
+      ? without((one) => isPlaced(one) || (one.isRolledBack && ended.has(one)))
+      : undefined,
     hadLeak: usages.has('growth'),
     notesFor: (peakAt) => notesFor(peakAt, new Set(counted.map(({ template }) => template))),
   };

@@ -93,7 +93,7 @@ export interface WorkloadHistory {
    * has ended, and skipped days.
    */
   readonly hours?: readonly number[] | undefined;
-  /** Set if its owner skips a day of the window, because its ratio still counts that day. */
+  /** Set if its ratio counts more than `hours`: days that its owner skips, and usage that has ended but may return. */
   readonly allDays?: Pick<WorkloadHistory, 'hours' | 'requestRatios'> | undefined;
   /** The adjusted hourly peaks of each container, by its current name. */
   readonly containerHours?: (() => ReadonlyMap<string, readonly number[]>) | undefined;

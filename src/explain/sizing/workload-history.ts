@@ -178,7 +178,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     isInRuns: workload.kind === 'CronJob' || family !== undefined,
     killsOf: (template) => killsOf(template).map(hourlyKillOf),
   };
-  const { counted, covered, hadLeak, notesFor } = countPast(past);
+  const { counted, covered, shown, hadLeak, notesFor } = countPast(past);
   const limitBytes = lowestLimitOf(current);
   const measured = measure(all, window);
   function needsOf(some: readonly CountedTemplate[]): Omit<TodaysNeeds, 'ofTemplates'> {
@@ -188,6 +188,18 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
     return { hours: withoutRanges(all, skipped, window), containerHours };
   }
   const { hours, containerHours } = needsOf(counted);
+  function allDays(): WorkloadHistory['allDays'] {
+    if (skipped.some(({ last }) => last >= window.first)) {
+      const whole = historyOf(workload, running, { ...reading, exceptionOf: undefined });
+      return whole.allDays ?? whole;
+    }
+    return (
+      shown && {
+        hours: needsOf(shown).hours,
+        requestRatios: requestRatios(shown, templates, running, window),
+      }
+    );
+  }
   const detached = (): EarlierTemplate[] =>
     all.map((one) => ({ ...one, owner: workload, kills: past.killsOf(one) }));
   const oomKills = all.flatMap(killsOf).reduce((sum, { count }) => sum + count, 0);
@@ -248,9 +260,7 @@ function historyOf(workload: WorkloadKey, running: readonly Pod[], reading: Inde
         isFamily: family !== undefined,
       }),
     hours,
-    ...(skipped.some(({ last }) => last >= window.first) && {
-      allDays: historyOf(workload, running, { ...reading, exceptionOf: undefined }),
-    }),
+    allDays: allDays(),
     containerHours,
     requestRatios: requestRatios(counted, templates, running, window),
     isStartSeen: isStartSeen(templates, hours, reading),

@@ -96,6 +96,7 @@ const pods = [
   { ...bad, deletedMs: ago(11.875) },
   { ...good, name: good.name.replace(/p$/, 'z'), createdMs: ago(11.875), deletedMs: undefined },
   ...releases('shop/lighter', [40, 3000], [23, 3000], [21, 500], [9, 500]),
+  ...releases('shop/dropped', [40, 5000], [4, 500]),
   ...releases('shop/heap', [40, 500], [18, highHeap], [11, 500]),
   ...releases('shop/ledger', [40, surge(500, 3400, 12)], [5.5, leakFrom(5.5)], [2, 500]),
   ...releases('shop/twice', [
@@ -203,6 +204,11 @@ test.each([
   ['a restart long after a kill', 'kills/probed', 576],
 ])('%s gives %s a request of %i', (_what, id, want) => {
   expect(rowOf(id)?.recommendedRequestBytes).toBe(mi(want));
+});
+
+test('a level from the start of the window stays in the ratio after a release has ended it', () => {
+  expect(Number(rowOf('shop/dropped')?.peakBytes) / mi(5000)).toBeCloseTo(1);
+  expect(rowOf('shop/dropped')?.recommendedRequestBytes).toBe(mi(576));
 });
 
 test('a Rollout covers the Deployment next to which it ran for days', () => {

@@ -39,7 +39,7 @@ export function limitDistance(danger: DistanceField): Distance {
   return { atLeast, atMost: atLeast };
 }
 
-/** The distance of whichever pod is evicted first. A pod with only an upper bound may be evicted at any time. */
+/** The shortest of these distances. It has no lower bound if one of them has only an upper bound. */
 export function nearestOf(distances: readonly Distance[]): Distance {
   const lowest = (end: keyof Distance): number | undefined => {
     const known = distances.flatMap((distance) => distance[end] ?? []);

@@ -41,7 +41,7 @@ export function summarizeHourlyPeaks(
 
 /**
  * Adds the measured ratio to the figures of the days that count. If no such day has data, there are too few hours for any amount.
- * @param all the figures with the skipped days, if there are any.
+ * @param all the figures with skipped days and with ended usage that may return, if there are any.
  */
 export function withSkippedDays(
   counted: HourlyPeaks | undefined,

@@ -27,7 +27,7 @@ export interface WorkloadSize extends Omit<SizingFacts, 'margin' | 'isLeaking' |
   readonly leak: LeakTrend | undefined;
   /** Set if it peaked over its request, and its largest container has no known limit. */
   readonly isUnbounded?: true | undefined;
-  /** A peak above `hourly`'s, on a day that its owner skips. Ratios count it, and amounts don't. */
+  /** The measured peak, if amounts leave it out: it was on a skipped day, or its usage has ended but may return. */
   readonly skippedPeakBytes?: number | undefined;
   /** Set in place of `isUnbounded` if `--include-large` agrees to its large raise. */
   readonly isRaiseAgreed?: true | undefined;

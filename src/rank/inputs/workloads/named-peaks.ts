@@ -124,7 +124,7 @@ async function askSlots(question: PeaksQuestion): Promise<readonly Series[]> {
   const text = (rangeMs: number): string => peakQuery(question, scope, formatDuration(rangeMs));
   const [startMs, endMs] = [slots.first * slotMs, ended * slotMs];
   // If the store moves the steps, only a further one shows a pod that ran in nothing but the last hours (see store-limits.ts).
-  // It never moves a single step that has data.
+  // A range of one step needs none: the store moves that step only if its whole slot is beyond the retention.
   const hasFurther = startMs < endMs && endMs + slotMs <= timeMs;
   const steps = { startMs, endMs: hasFurther ? endMs + slotMs : endMs, stepMs: slotMs };
   const [range, running] = await Promise.all([

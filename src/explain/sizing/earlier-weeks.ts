@@ -5,11 +5,16 @@ import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import type { EarlierPeak, LookBack, Runs } from '../../rank/cluster/workloads/workload-figures.ts';
 import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
-import { limitAtKill, type Past, type TodaysNeeds, todaysNeeds, withoutHours } from './counted-hours.ts';
+import {
+  type CountedTemplate,
+  countsAt,
+  type TodaysNeeds,
+  todaysNeeds,
+} from '../../rank/ledger/todays-containers.ts';
+import { limitAtKill, type Past, withoutHours } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import { countRunDays } from './hourly-peaks.ts';
-import { type CountedTemplate, countsAt } from './todays-containers.ts';
 
 export interface PeakSearch extends Pick<Past, 'period' | 'killsOf'> {
   readonly covered: readonly CountedTemplate[];

@@ -4,9 +4,9 @@ import type { HourRange } from '../../base/foundation/time.ts';
 import type { ColumnName } from '../../rank/inputs/ledger/ledger-columns.ts';
 import { listHours } from '../../rank/ledger/hour-rows.ts';
 import { isService, minAgeHours, type Template } from '../../rank/ledger/ledger.ts';
+import type { CountedTemplate } from '../../rank/ledger/todays-containers.ts';
 import type { Evidence } from './cut-proof.ts';
 import { hasEnoughSuccesses } from './failed-hours.ts';
-import type { CountedTemplate } from './todays-containers.ts';
 
 /** A short run needs this many samples, so that its last sample is from the last third of the run. */
 const minSamples = 3;

@@ -6,11 +6,11 @@ import type { KillStep } from '../../rank/inputs/incidents/kill-series.ts';
 import { listHours } from '../../rank/ledger/hour-rows.ts';
 import { lastKills } from '../../rank/ledger/kills.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
+import type { CountedTemplate } from '../../rank/ledger/todays-containers.ts';
 import { NEAR_LIMIT_RATIO } from './gate.ts';
 import type { KilledContainer, KillFacts, KillHours } from './history.ts';
 import { roundUp } from './memory-amount.ts';
 import { isInEpisode } from './rare-peak.ts';
-import type { CountedTemplate } from './todays-containers.ts';
 
 /** A template with its kills since the last fix, oldest first. */
 export interface KilledTemplate extends CountedTemplate {

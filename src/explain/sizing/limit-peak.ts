@@ -7,10 +7,10 @@ import { nearRatio } from '../../base/kubelet/kill-cause.ts';
 import type { LimitPeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
+import type { CountedTemplate } from '../../rank/ledger/todays-containers.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import { toleratedRatio } from './past-amounts.ts';
 import type { PlanEntry } from './plan-entry.ts';
-import type { CountedTemplate } from './todays-containers.ts';
 
 /** Whether no container of a template had a higher limit than today. A peak under a higher limit was not near that limit. */
 export function hasTodaysLimits(

@@ -10,8 +10,8 @@ import type { Pod } from '../../rank/cluster/pods/pod.ts';
 import { higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import type { Ledger, Template, TemplateContainer } from '../../rank/ledger/ledger.ts';
 import { peakOfPod, requestOfSpec } from '../../rank/ledger/pod-peaks.ts';
+import { type CountedTemplate, countedHours } from '../../rank/ledger/todays-containers.ts';
 import type { WorkloadTemplates } from '../../rank/ledger/workloads.ts';
-import { type CountedTemplate, countedHours } from './todays-containers.ts';
 
 /** Returns Infinity if a container has no limit, or not all containers are known. */
 function sumOfLimits(containers: readonly TemplateContainer[]): number {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { hourMs, mi } from '../../../demo/cluster/units.ts';
-import { compareContainers, hoursWithoutRemoved } from '../../../src/explain/sizing/todays-containers.ts';
 import { raise } from '../../../src/rank/ledger/hour-rows.ts';
 import { createLedger, type Template } from '../../../src/rank/ledger/ledger.ts';
+import { compareContainers, hoursWithoutRemoved } from '../../../src/rank/ledger/todays-containers.ts';
 
 test('leaves out an added container that was measured before its pod was listed', () => {
   const { rows } = createLedger(6 * hourMs);

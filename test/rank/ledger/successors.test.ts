@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findSuccessors } from '../../../src/explain/sizing/successors.ts';
+import { findSuccessors } from '../../../src/rank/ledger/successors.ts';
 
 const sizes = (containers: object) => new Map(Object.entries(containers));
 

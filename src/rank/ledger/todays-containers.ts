@@ -1,8 +1,8 @@
 /** What the usage of an earlier template means for the containers that a workload has today. */
 
 import type { HourRange } from '../../base/foundation/time.ts';
-import { type HourRow, higherHours, highest, listHours } from '../../rank/ledger/hour-rows.ts';
-import type { Template } from '../../rank/ledger/ledger.ts';
+import { type HourRow, higherHours, highest, listHours } from './hour-rows.ts';
+import type { Template } from './ledger.ts';
 import { type ContainerSizes, findSuccessors } from './successors.ts';
 
 /** How the containers of one template compare with today's. */
@@ -56,6 +56,16 @@ export interface CountedTemplate {
   readonly leftOut?: readonly HourRange[];
 }
 
+/** Compares each template with today's. The peaks of a window file of format 1 have no containers, and are left out. */
+export function withTodaysContainers(
+  all: readonly Template[],
+  current: readonly Template[],
+): CountedTemplate[] {
+  return all
+    .filter(({ spec }) => !spec.isSummary)
+    .map((template) => ({ template, changes: compareContainers(template, current) }));
+}
+
 export function countsAt({ leftOut = [] }: CountedTemplate, hour: number): boolean {
   return !leftOut.some(({ first, last }) => first <= hour && hour <= last);
 }
@@ -86,10 +96,7 @@ export function splitInto(
 }
 
 /** The hours of each container, by today's name. Containers that were merged into one add up. */
-export function hoursOfContainers(
-  counted: readonly CountedTemplate[],
-  window: HourRange,
-): Map<string, number[]> {
+function hoursOfContainers(counted: readonly CountedTemplate[], window: HourRange): Map<string, number[]> {
   const all = new Map<string, number[]>();
   for (const one of counted) {
     for (const [name, hours] of keptContainers(one, window))
@@ -138,9 +145,36 @@ export function hoursWithoutRemoved(counted: CountedTemplate, window: HourRange)
 }
 
 /** What the containers that were added since would have needed: their peaks in the pods that have them. */
-export function addedBytes(
+function addedBytes(
   { changes }: CountedTemplate,
   containers: () => ReadonlyMap<string, readonly number[]>,
 ): number {
   return changes.added.reduce((sum, name) => sum + highest(containers().get(name) ?? []), 0);
+}
+
+export interface TodaysNeeds {
+  /** One list of hours for each template. */
+  readonly ofTemplates: readonly number[][];
+  readonly hours: number[];
+  /** Computed when it is first called, because few workloads need it. */
+  containerHours(): ReadonlyMap<string, readonly number[]>;
+}
+
+/** What a pod with today's containers would have needed in each hour. */
+export function todaysNeeds(counted: readonly CountedTemplate[], period: HourRange): TodaysNeeds {
+  let containers: ReadonlyMap<string, readonly number[]> | undefined;
+  const containerHours = (): ReadonlyMap<string, readonly number[]> => {
+    containers ??= hoursOfContainers(counted, period);
+    return containers;
+  };
+  const ofTemplates = counted.map((one) => {
+    const added = addedBytes(one, containerHours);
+    const peaks = hoursWithoutRemoved(one, period);
+    return added === 0 ? peaks : peaks.map((bytes) => bytes + added);
+  });
+  return {
+    ofTemplates,
+    hours: ofTemplates.reduce(higherHours, listHours(undefined, period)),
+    containerHours,
+  };
 }

@@ -308,7 +308,11 @@ function sizeContainer(
   const wantedBytes =
     (need.setBy === 'limit' ? limitBytes : undefined) ??
     Math.max(shareBytes, leastAfterKill(running, need), Math.min(requestBytes ?? 0, leastBytes));
+  // The margin after a kill is only for the containers that were killed.
+  const isSpared =
+    need.sparedBytes !== undefined && running.killedAtBytes === undefined && wantedBytes === requestBytes;
   if (
+    isSpared ||
     limitBytes === undefined ||
     (need.keepsLimits && wantedBytes < limitBytes) ||
     limitFor(wantedBytes, requestBytes, limitBytes) === undefined

@@ -36,7 +36,7 @@ export function briefHeldText(cut: HeldCut): string {
  * A clause with the exception that answers the question.
  * @param skipped the days of the workload's exception, if it has one. A second entry would be refused.
  */
-function skipStep(
+export function skipStep(
   { cluster, namespace, name }: WorkloadKey,
   days: readonly number[],
   skipped: readonly string[] | undefined,
@@ -45,9 +45,9 @@ function skipStep(
     .toReversed()
     .map(({ first, last }) => [...new Set([first, last])].map((day) => formatDate(day * dayMs)).join('/'));
   const skip = `skip: [${[...(skipped ?? []), ...ranges].join(', ')}]`;
-  if (skipped !== undefined) return `if that won't return, give its entry in review.exception ${skip}`;
+  if (skipped !== undefined) return `give its entry in review.exception ${skip}`;
   const place = cluster ? `, cluster: ${JSON.stringify(cluster)}` : '';
-  return `if that won't return, add to review.exception: {workload: ${namespace}/${name}${place}, ${skip}, reason: one-off}`;
+  return `add to review.exception: {workload: ${namespace}/${name}${place}, ${skip}, reason: one-off}`;
 }
 
 /** The same for the days of a rare peak. */
@@ -56,7 +56,7 @@ export function rarePeakSkipStep(
   { peakHours }: RarePeak,
 ): string {
   const days = peakHours.map((hour) => Math.floor((hour - 1) / 24));
-  return skipStep(workload, days, exception && (exception.skippedDays ?? []));
+  return `if that won't return, ${skipStep(workload, days, exception && (exception.skippedDays ?? []))}`;
 }
 
 /** The whole question, as clauses. */
@@ -64,7 +64,7 @@ export function heldCutClauses(cut: HeldCut): readonly string[] {
   return [
     heldPeakText(cut),
     heldChoiceText(cut),
-    skipStep(cut.workload, cut.lookBack.highDays ?? [], cut.skippedDays),
+    `if that won't return, ${skipStep(cut.workload, cut.lookBack.highDays ?? [], cut.skippedDays)}`,
   ];
 }
 

@@ -41,7 +41,7 @@ export function summarizeHourlyPeaks(
 
 /**
  * Adds the measured ratio to the figures of the days that count. If no such day has data, there are too few hours for any amount.
- * @param all the figures with skipped days and with ended usage that may return, if there are any.
+ * @param all the figures with the skipped days, if there are any.
  */
 export function withSkippedDays(
   counted: HourlyPeaks | undefined,
@@ -49,16 +49,6 @@ export function withSkippedDays(
 ): HourlyPeaks | undefined {
   if (all === undefined) return counted;
   return counted ? { ...counted, peakRequestRatio: all.peakRequestRatio } : { ...all, observedHours: 0 };
-}
-
-interface Peaked {
-  readonly hourly?: HourlyPeaks | undefined;
-  readonly skippedPeakBytes?: number | undefined;
-}
-
-/** The peak that ratios and tables show. */
-export function measuredPeakBytes({ hourly, skippedPeakBytes }: Peaked): number | undefined {
-  return skippedPeakBytes ?? hourly?.peakBytes;
 }
 
 function judgeHours(

@@ -25,6 +25,8 @@ export interface StartEvidence {
   readonly isStartSeen: boolean;
   /** Undefined = unknown. */
   markOf(container: string): HighWaterMark | undefined;
+  /** The highest mark in the look-back, without page cache. It includes the pods that were replaced. */
+  earlierMarkOf?(container: string): number | undefined;
   /** Empty if none is known. */
   heapsOf(container: string): readonly DeclaredHeap[];
   /** Returns the median of the container's hourly peaks. */
@@ -53,7 +55,7 @@ const flatRatio = 0.95;
 function doubtAbout(
   { name, limitBytes = 0, peakBytes = 0 }: ContainerSizing,
   newLimitBytes: number,
-  { isStartSeen, markOf, heapsOf, usualBytesOf }: StartEvidence,
+  { isStartSeen, markOf, earlierMarkOf, heapsOf, usualBytesOf }: StartEvidence,
 ): string | undefined {
   const heaps = heapsOf(name);
   const fixed = heapAbove(newLimitBytes, heaps);
@@ -64,11 +66,14 @@ function doubtAbout(
   const isFlat = (usualBytesOf(name) ?? 0) >= peakBytes * flatRatio && peakBytes >= limitBytes * heapShare;
   if (isFlat && heaps.length === 0) return 'its steady usage suggests a heap that is sized by the limit';
   const mark = markOf(name);
-  if (mark === undefined)
-    return isStartSeen
-      ? undefined
-      : 'no running pod started in the window, and its high-water mark is unknown';
-  if ((isStartSeen ? mark.withoutCacheBytes : mark.bytes) <= newLimitBytes) return undefined;
-  const when = isStartSeen ? 'between two scrapes' : 'perhaps at its start before the window';
-  return `it once held ${readableBytes(mark.bytes)}, ${when}`;
+  if (mark === undefined && !isStartSeen)
+    return 'no running pod started in the window, and its high-water mark is unknown';
+  if (mark && (isStartSeen ? mark.withoutCacheBytes : mark.bytes) > newLimitBytes) {
+    const when = isStartSeen ? 'between two scrapes' : 'perhaps at its start before the window';
+    return `it once held ${readableBytes(mark.bytes)}, ${when}`;
+  }
+  const earlierBytes = earlierMarkOf?.(name) ?? 0;
+  return earlierBytes > newLimitBytes
+    ? `it once held ${readableBytes(earlierBytes)}, between two scrapes`
+    : undefined;
 }

@@ -12,7 +12,7 @@ import type { HourlyPeaks } from './hourly-peaks.ts';
 import { largeRaiseOf, type RaiseFacts } from './large-raise.ts';
 
 /** A request is raised once the peak is above this share of it. */
-const maxPeakShare = 0.9;
+export const maxPeakShare = 0.9;
 /** A request is lowered once it is more than this many times the new one. */
 const maxSurplusFactor = 1.25;
 /** A smaller cut is made if all replicas together free this share of a node's capacity, which is about what pods can request. */

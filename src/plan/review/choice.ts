@@ -1,7 +1,6 @@
 /** Which workloads a report shows, and in which order. */
 
 import { sortBy } from '../../base/foundation/sort.ts';
-import { measuredPeakBytes } from '../../explain/sizing/hourly-peaks.ts';
 import { kindMatcher, ownerMatcher, searchMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
@@ -53,7 +52,7 @@ export const sortKeys = {
   name: () => 0,
   change: ({ effect }) => effect && Math.abs(effect.changeBytes),
   request: ({ requestBytes, replicas }) => (requestBytes === undefined ? undefined : requestBytes * replicas),
-  peak: measuredPeakBytes,
+  peak: ({ peakBytes }) => peakBytes,
   'time-over-request': ({ hourly }) => hourly?.timeOverRequestRatio,
   'oom-kills': ({ oomKills }) => oomKills,
 } as const satisfies Record<string, (review: WorkloadReview) => number | undefined>;

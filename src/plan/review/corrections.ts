@@ -16,6 +16,10 @@ export interface CorrectionFacts {
   readonly templateOf?: TemplateLookup | undefined;
   /** @param container undefined for the whole pod. */
   readonly markOf?: ((pod: Pod, container: string | undefined) => HighWaterMark | undefined) | undefined;
+  /** The highest mark of any of its pods in the look-back, without page cache. */
+  readonly earlierMarkOf?:
+    | ((workload: WorkloadKey, container: string | undefined) => number | undefined)
+    | undefined;
   historyOf(workload: WorkloadKey): WorkloadHistory;
 }
 
@@ -38,6 +42,7 @@ export function correctionsFor(
   const ofContainer: StartEvidence = {
     isStartSeen: history.isStartSeen === true,
     markOf,
+    earlierMarkOf: (name) => facts.earlierMarkOf?.(workload, name),
     heapsOf: (name) => declaredHeaps(settings?.get(name) ?? ''),
     usualBytesOf: (name) =>
       summarizeHourlyPeaks(history.containerHours?.().get(name) ?? [], undefined)?.medianBytes,
@@ -45,6 +50,7 @@ export function correctionsFor(
   const ofPod: StartEvidence = {
     ...ofContainer,
     markOf: () => markOf(undefined),
+    earlierMarkOf: () => facts.earlierMarkOf?.(workload, undefined),
     heapsOf: () => [...(settings?.values() ?? [])].flatMap(declaredHeaps),
   };
   return {

@@ -51,10 +51,14 @@ export function excessNote(
 /** The alert starts with the peak, but doesn't say whether it was rare, or how many pods had it. */
 function largeRaiseNote(
   question: OwnerQuestion,
-  { rarePeak, fewPods }: WorkloadSummary,
+  { rarePeak, fewPods, earlierNeed }: WorkloadSummary,
   entry: PlanEntry | undefined,
 ): string {
-  const facts = sentences(rarePeak && question.peak, fewPods && fewPodsText(fewPods), question.otherDays);
+  const facts = sentences(
+    (rarePeak ?? earlierNeed) && question.peak,
+    fewPods && fewPodsText(fewPods),
+    question.otherDays,
+  );
   const place = entry?.placeNote && noteSentence(entry.placeNote);
   return sentences(...facts.map(noteSentence), stepText(question), place).join(' ');
 }

@@ -206,7 +206,7 @@ function findKillFixes({ review, changes, obstacles }: Draft): ReadonlyMap<Workl
   const killFixes = new Map<WorkloadReview, ReviewPatch>();
   for (const [workload, change] of changes) {
     const obstacle = change && obstacles.get(change);
-    if (obstacle !== undefined && obstacle.kind !== 'small') continue;
+    if (workload.largeRaise || (obstacle !== undefined && obstacle.kind !== 'small')) continue;
     const fix = planKillFix(workload, review);
     if (fix !== undefined) killFixes.set(workload, fix);
   }

@@ -182,7 +182,9 @@ export function sizeWorkload(
     podLevel,
     patchedRequestBytes: need && patched && requestOf(patched),
     recommendation,
-    largeRaise: summary.isUnbounded && largeRaiseOf({ ...summary, recommendedRequestBytes, abstention }),
+    largeRaise:
+      (summary.isUnbounded || summary.earlierNeed) &&
+      largeRaiseOf({ ...summary, recommendedRequestBytes, abstention }),
     margin: settings.margin,
     confidence: recommendation.confidence,
     evictedAfter: nearestOf(pods.map(memoryDistance)),

@@ -137,7 +137,7 @@ export function findFamilies(owners: ReadonlyMap<string, OwnerTemplates>, hoursK
   }
   for (const [text, { key, members }] of candidates) {
     const runs = members.filter(({ templates }) => endOf(templates) - startOf(templates) < longestRunHours);
-    const generated = members.filter(({ owner }) => looksGenerated(owner.name));
+    const generated = members.filter(({ owner }) => looksGenerated(owner.name, owner.kind));
     if (2 * generated.length <= members.length) continue;
     // A family can't have the name of a real owner, because both would export the same series.
     if (2 * runs.length <= members.length || owners.has(text)) continue;

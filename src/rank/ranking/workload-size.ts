@@ -7,6 +7,7 @@ import type { WorkloadKey } from '../cluster/pods/pod.ts';
 import type {
   Abstention,
   Confidence,
+  EarlierNeed,
   Excess,
   FewPods,
   KilledContainer,
@@ -22,14 +23,15 @@ export interface WorkloadSummary extends WorkloadSize, WeekDetails {}
 /** The amounts of a workload, and the facts behind its recommended request. */
 export interface WorkloadSize extends Omit<SizingFacts, 'margin' | 'isLeaking' | 'isHistoryRead'> {
   readonly workload: WorkloadKey;
+  /** The highest usage of any of its pods, from `workload-peak.ts`. Amounts use `hourly`, which lacks the skipped days. */
   readonly peakBytes: number | undefined;
   /** The worst memory leak among its pods; undefined = none found. */
   readonly leak: LeakTrend | undefined;
   /** Set if it peaked over its request, and its largest container has no known limit. */
   readonly isUnbounded?: true | undefined;
-  /** The measured peak, if amounts leave it out: it was on a skipped day, or its usage has ended but may return. */
-  readonly skippedPeakBytes?: number | undefined;
-  /** Set in place of `isUnbounded` if `--include-large` agrees to its large raise. */
+  /** Set if its recommended request is a raise that only earlier revisions needed. */
+  readonly earlierNeed?: EarlierNeed | undefined;
+  /** Set in place of `isUnbounded` and `earlierNeed` if `--include-large` agrees to its raise. */
   readonly isRaiseAgreed?: true | undefined;
   /**
    * Its peak and request without the highest peak. This is set only with `isUnbounded`, and needs two days of
@@ -58,6 +60,8 @@ interface WeekDetails {
   readonly splitInto?: readonly string[] | undefined;
   /** Set if its OOM kills began after its last rollout. */
   readonly rolloutKills?: RolloutKills | undefined;
+  /** Set if its usage changed at a rollout, which explains the distance between its peak and a typical hour. */
+  readonly rolloutStep?: RolloutStep | undefined;
   /** Runs that failed for a reason that isn't exported. Undefined if there were none. */
   readonly failedRuns?: number | undefined;
   /** Set if the workload's request changed in the window. */
@@ -81,6 +85,13 @@ export interface PodCounts {
   readonly firstHour: number;
   /** The most pods that ran at once in each hour of the window. */
   readonly hours: Uint32Array;
+}
+
+export interface RolloutStep {
+  readonly hour: number;
+  /** The peaks of the day before the rollout, and of the day after it. */
+  readonly fromBytes: number;
+  readonly toBytes: number;
 }
 
 export interface RolloutKills {

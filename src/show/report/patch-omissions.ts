@@ -35,7 +35,7 @@ export function withheldNotes(review: ScopedReview, set: PatchSet): readonly str
       ),
     ),
     large.length > 0 &&
-      `Left out, because a large raise without a limit needs a decision (see --include-large): ${listOf(large)}.`,
+      `Left out, because the raise needs a decision (see --include-large): ${listOf(large)}.`,
     tooLarge.length > 0 &&
       `Left out, because the pods would not fit on the nodes that they must run on: ${listOf(tooLarge)}. Use larger nodes, or a DaemonSet for each node pool.`,
     crowdedOut.length > 0 &&

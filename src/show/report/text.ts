@@ -8,7 +8,6 @@ import { capitalized, sentences } from '../../base/foundation/words.ts';
 import { distanceText } from '../../base/kubelet/distance.ts';
 import { requestRatioText, workloadRatio } from '../../explain/advice/words/ratio-wording.ts';
 import { exceptionText, unusedExceptionText } from '../../explain/sizing/exceptions.ts';
-import { measuredPeakBytes } from '../../explain/sizing/hourly-peaks.ts';
 import { decidingPeakText } from '../../explain/sizing/look-back-text.ts';
 import {
   advisedChange,
@@ -69,9 +68,7 @@ export function shortNameOf({ workload }: Pick<WorkloadReview, 'workload'>): str
 }
 
 function peakRatioText(review: WorkloadReview): string {
-  return requestRatioText(
-    workloadRatio({ peakBytes: measuredPeakBytes(review), requestBytes: review.requestBytes }),
-  );
+  return requestRatioText(workloadRatio({ peakBytes: review.peakBytes, requestBytes: review.requestBytes }));
 }
 
 /** Returns the ratio for a row that also shows the request. */
@@ -131,7 +128,7 @@ export function columnsOf(review: ScopedReview): readonly TextColumn<WorkloadRev
     { title: 'Workload', isName: true, text: nameOf, shortText: ({ workload }) => shortNameOf({ workload }) },
     { title: 'Pods', align: 'right', dropOrder: 8, text: ({ replicas }) => String(replicas) },
     { title: 'Request', align: 'right', text: ({ requestBytes }) => mebibytes(requestBytes) },
-    { title: 'Peak', align: 'right', dropOrder: 9, text: (one) => mebibytes(measuredPeakBytes(one)) },
+    { title: 'Peak', align: 'right', dropOrder: 9, text: (one) => mebibytes(one.peakBytes) },
     { title: 'Ratio', align: 'right', text: peakRatioText, shortText: shortRatioText },
     { title: 'Time over', align: 'right', dropOrder: 6, text: timeOverCell },
     {

@@ -4,7 +4,6 @@ import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
-import { measuredPeakBytes } from '../../explain/sizing/hourly-peaks.ts';
 import { isOfNamespaces, type ScopedReview } from '../../plan/review/choice.ts';
 import { planReviewPatch } from '../../plan/review/patch-plan.ts';
 import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
@@ -101,7 +100,7 @@ export function trendOf(review: ScopedReview, earlier: EarlierReview): Trend {
     adopted: differences(having('adopted'), requestsOf),
     partlyAdopted: differences(having('partly'), requestsOf),
     open: having('open').map(({ now }) => nameOf(now)),
-    grew: differences(pairs, ({ before, now }) => [before.peakBytes, measuredPeakBytes(now)]).filter(
+    grew: differences(pairs, ({ before, now }) => [before.peakBytes, now.peakBytes]).filter(
       ({ beforeBytes, nowBytes }) =>
         nowBytes - beforeBytes >= Math.max(notableGrowthBytes, beforeBytes * toleranceRatio),
     ),

@@ -178,7 +178,7 @@ function workloadFingerprint(summary: WorkloadSummary): string {
     Boolean(oomKills),
     Boolean(leak),
     Boolean(rarePeak),
-    largeRaiseOf(summary) ? (summary.otherDays?.requestBytes ?? true) : false,
+    largeRaiseOf(summary) ? ((summary.earlierNeed ?? summary.otherDays)?.requestBytes ?? true) : false,
   ].join();
 }
 

@@ -25,6 +25,7 @@ import { measuredSpec } from '../pods/measured-spec.ts';
 import { readPrometheus } from '../prometheus.ts';
 import type { Loaded, Source, SourceContext, SourceWithoutHistory } from '../source.ts';
 import { withClusterConstraints } from './constraints.ts';
+import { readEarlierMarks } from './earlier-marks.ts';
 import { readHighWaterMarks } from './high-water-marks.ts';
 import { type ReportWeek, readReportWeek, withPools } from './report-week.ts';
 import { listedTemplates } from './workload-templates.ts';
@@ -44,6 +45,8 @@ export interface ReviewNeeds {
   readonly needsWeek?: boolean;
   /** Whether to read high-water marks, which a review needs to lower limits. */
   readonly needsMarks?: boolean;
+  /** Whether to read those of the whole look-back too. That costs as much as its usage, so only a review that lowers limits does. */
+  readonly needsEarlierMarks?: boolean;
 }
 
 /**
@@ -59,6 +62,7 @@ export async function readForReview(
     needsPools = true,
     needsWeek = false,
     needsMarks = false,
+    needsEarlierMarks = false,
   }: ReviewNeeds = {},
 ): Promise<ReviewReading> {
   if (source.kind === 'snapshot') return { snapshot: await loadSnapshot(source, context), facts: noFacts };
@@ -92,17 +96,20 @@ export async function readForReview(
     const { snapshot, history } = await readPrometheus(source, backend, question);
     const copy = copyHistory(history, snapshot);
     details ??= await askReviewDetails(snapshot, backend, { needsMarks });
-    const [read, unchecked, templateOf] = await Promise.all([
+    const [read, unchecked, templateOf, earlierMarkOf] = await Promise.all([
       readReviewFacts({ snapshot, podSpecs, ...copy }, backend, details),
       snapshot.unchecked && withoutListed(snapshot.unchecked, backend.scope.list),
       listedTemplates(backend.scope.list),
+      needsEarlierMarks
+        ? readEarlierMarks(snapshot, { ...backend, timeMs: snapshot.evaluatedAtMs })
+        : undefined,
     ]);
     // A report lists these failures itself.
     const failures = week && !needsWeek ? extraProblems(week.runner.states()) : [];
     return {
       snapshot: { ...(pooled ?? snapshot), unchecked },
       week: week && { ...week, kills: copy.kills },
-      facts: { ...read, templateOf, faults: failures.map(({ message }) => message) },
+      facts: { ...read, templateOf, earlierMarkOf, faults: failures.map(({ message }) => message) },
     };
   });
 }

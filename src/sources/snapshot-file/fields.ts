@@ -107,7 +107,6 @@ export const sameFields = {
     'limitBytes',
     'usualPeakBytes',
     'isUnbounded',
-    'skippedPeakBytes',
     'oomKills',
     'killedAtLimitBytes',
     'isLimitRaised',
@@ -126,6 +125,7 @@ export const sameFields = {
     'confidence',
     'abstention',
   ],
+  earlierNeed: ['days', 'lastHour', 'isRolledBack', 'laterPeakBytes', 'requestBytes'],
   exception: ['workload', 'cluster', 'isIgnored', 'floorBytes', 'capBytes', 'skippedDays', 'reason'],
   workloadKey: ['cluster', 'namespace', 'kind', 'name'],
   hourly: [

@@ -365,7 +365,15 @@ export interface StoredWorkload {
   readonly usualPeakBytes?: number | undefined;
   readonly rarePeak?: StoredRarePeak | undefined;
   readonly isUnbounded?: true | undefined;
-  readonly skippedPeakBytes?: Amount;
+  readonly earlierNeed?:
+    | {
+        readonly days: readonly number[];
+        readonly lastHour: number;
+        readonly isRolledBack: boolean;
+        readonly laterPeakBytes: number;
+        readonly requestBytes: number;
+      }
+    | undefined;
   readonly otherDays?: StoredOtherDays | undefined;
   readonly fewPods?: StoredFewPods | undefined;
   readonly lookBack?:

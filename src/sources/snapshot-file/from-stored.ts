@@ -141,6 +141,7 @@ function readWorkload(summary: StoredWorkload): WorkloadSummary {
     hourly: hourly && readHourlyPeaks(hourly),
     leak: leak && pick(leak, sameFields.leak),
     ...(summary.otherDays && { otherDays: pick(summary.otherDays, sameFields.otherDays) }),
+    ...(summary.earlierNeed && { earlierNeed: pick(summary.earlierNeed, sameFields.earlierNeed) }),
     ...(summary.fewPods && { fewPods: pick(summary.fewPods, sameFields.fewPods) }),
     ...(summary.lookBack && { lookBack: pick(summary.lookBack, sameFields.lookBack) }),
     ...(summary.rarePeak && { rarePeak: pick(summary.rarePeak, sameFields.rarePeak) }),

@@ -148,6 +148,7 @@ const fields = [
     'pressure',
     'pressureSource',
     'pressureThresholds',
+    'earlierNeed',
     'priorities',
     'problems',
     'rank',

@@ -83,7 +83,12 @@ test.each([
 
 test('no cut is offered while a large raise waits', () => {
   const review = reviewOf({ name: 'api', requestBytes: mi(1024), usageBytes: mi(90) }, app(1024, 1024));
-  const largeRaise = { peakBytes: mi(5500), requestBytes: mi(6400), killed: undefined };
+  const largeRaise = {
+    peakBytes: mi(5500),
+    requestBytes: mi(6400),
+    killed: undefined,
+    needsHigherLimit: false,
+  };
   const waiting = { ...review, workloads: review.workloads.map((one) => ({ ...one, largeRaise })) };
   expect([review, waiting].map((one) => findOffers(one, []).size)).toEqual([1, 0]);
 });

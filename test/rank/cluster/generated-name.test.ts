@@ -28,7 +28,7 @@ it.each([
   ['Job', 'shard-12', 'shard-12', false],
   ['Pod', 'runner-project-7-concurrent-2-u7ykw0ai', 'runner-project-7-concurrent-2-u7ykw0ai', true],
 ])('the %s %s may be a run of %s, and looks generated: %s', (kind, name, wantFamily, wantGenerated) => {
-  expect([withoutUniqueEnd(name, kind), looksGenerated(name)]).toEqual([wantFamily, wantGenerated]);
+  expect([withoutUniqueEnd(name, kind), looksGenerated(name, kind)]).toEqual([wantFamily, wantGenerated]);
 });
 
 it.each([

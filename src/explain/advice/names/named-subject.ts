@@ -31,7 +31,7 @@ const podPath = ({ namespace, name }: Pod): string => `${namespace}/${name}`;
 function standsForWorkload(name: string, pod: Pod): boolean {
   const { workload } = pod;
   if (name.split('/').length > 2) return true;
-  if (!ownerMatcher(name)(pod)) return looksGenerated(workload.name);
+  if (!ownerMatcher(name)(pod)) return looksGenerated(workload.name, workload.kind);
   return workload.kind === 'Pod' ? hasRole(name) || isGroup(name) : workload.kind !== 'Node';
 }
 

@@ -73,7 +73,8 @@ export function failedCheck(
 ): FailedCheck | undefined {
   if (summary === undefined || requestBytes === undefined) return undefined;
   if (!isPossiblePeak(summary, summary.peakBytes ?? 0)) return 'impossible_peak';
-  if (largeRaiseOf(summary) !== undefined) return 'large_raise';
+  // A pod that needs more now is not asking for the raise that earlier revisions needed.
+  if (!summary.earlierNeed && largeRaiseOf(summary) !== undefined) return 'large_raise';
   const { rarePeak, recommendedRequestBytes = 0 } = summary;
   if (rarePeak && requestBytes > recommendedRequestBytes) return 'rare_peak';
   return fitsNodes(summary, requestBytes) ? undefined : 'too_large_for_nodes';

@@ -46,11 +46,11 @@ export function reviewStep(
 /** Returns the `evictrank review` command that checks the room for a large raise and prints its patch. */
 export function largeRaiseCommand(
   { cluster, namespace, name }: WorkloadKey,
-  { killed }: LargeRaise,
+  { needsHigherLimit }: LargeRaise,
   target: Target,
 ): string | undefined {
   if (![namespace, name].every((word) => workloadName.test(word)) || !canReview(target)) return undefined;
-  const flags = [largeRaiseFlag, ...(killed ? ['--raise-limits'] : [])];
+  const flags = [largeRaiseFlag, ...(needsHigherLimit ? ['--raise-limits'] : [])];
   return kubectl(
     ['evictrank', 'review', ...workloadWords(name, { cluster, namespace }, target), '--patch', ...flags],
     target,

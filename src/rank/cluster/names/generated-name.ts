@@ -51,9 +51,17 @@ const uniqueEnd =
  */
 const endOfBarePod = /(?<!-\d+)-[a-z\d]{8}$/;
 
+/** A Job runs once, so even a short number counts its runs, as in `migrate-33`. */
+const endOfJob = /-\d+$/;
+
+const otherEnds = new Map([
+  ['Pod', endOfBarePod],
+  ['Job', endOfJob],
+]);
+
 /** A workload's name without the UUID, hash, number or random characters that a program may have appended to it. */
 export function withoutUniqueEnd(name: string, kind: string): string {
-  return name.replace(kind === 'Pod' && !uniqueEnd.test(name) ? endOfBarePod : uniqueEnd, '');
+  return name.replace(uniqueEnd.test(name) ? uniqueEnd : (otherEnds.get(kind) ?? uniqueEnd), '');
 }
 
 /** The name that a workload would share with other runs; undefined if its kind or name shows that it is no run. */
@@ -73,6 +81,6 @@ export function familyNameOf({
  * Whether the end of a name looks generated. An ending of eight characters can also be a word, such as `customer` or `worker01`,
  * so it counts only if a letter follows a digit, as in nine of ten random endings.
  */
-export function looksGenerated(name: string): boolean {
-  return uniqueEnd.test(name) || /\d[a-z][a-z\d]*$/.test(name);
+export function looksGenerated(name: string, kind: string): boolean {
+  return uniqueEnd.test(name) || (kind === 'Job' && endOfJob.test(name)) || /\d[a-z][a-z\d]*$/.test(name);
 }

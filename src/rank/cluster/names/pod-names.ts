@@ -45,7 +45,7 @@ export function podNamesOf(workload: WorkloadRef): PodNames | undefined {
   if (isGroup(workload.name)) return undefined;
   if (lastingKinds.has(kind) && !hasRole(workload.name))
     return namesOfController(unknownOwnerOf(workload) ?? workload.name);
-  const name = (looksGenerated(workload.name) && familyNameOf(workload)) || workload.name;
+  const name = (looksGenerated(workload.name, kind) && familyNameOf(workload)) || workload.name;
   const owner = ownerNameOf(name);
   if (owner.length >= longestPrefix - 10) return { prefix: owner.slice(0, longestPrefix), end: '.*' };
   const parts = hasRole(name) ? name.slice(owner.length + 1).split('-') : [];

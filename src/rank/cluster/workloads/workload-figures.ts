@@ -97,6 +97,19 @@ export interface OtherDays {
   readonly requestBytes: number;
 }
 
+/** Usage or OOM kills that only earlier revisions had. See explain/sizing/earlier-need.ts. */
+export interface EarlierNeed {
+  /** The days in UTC, counted from 1970, on which it needed more than today's request. */
+  readonly days: readonly number[];
+  /** The last hour in which those revisions ran. */
+  readonly lastHour: number;
+  readonly isRolledBack: boolean;
+  /** The peak of one pod since then. */
+  readonly laterPeakBytes: number;
+  /** The request of one pod if those days are skipped. It is never below today's. */
+  readonly requestBytes: number;
+}
+
 /** A peak that most of a workload's running pods stayed far below. See explain/sizing/pod-peaks.ts. */
 export interface FewPods {
   /** How many of the running pods came near the peak. `pods` counts all that were compared. */
@@ -180,7 +193,7 @@ export interface GateFacts {
   readonly killedAtLimitBytes?: number | undefined;
   /** True if each of these limits has been raised or removed since. */
   readonly isLimitRaised?: boolean | undefined;
-  /** True if all kills were due to a fixed leak or a rolled-back release, or of containers that are gone. The kills still keep the request from being lowered. */
+  /** True if all kills were on skipped days, or of containers that are gone. The kills still keep the request from being lowered. */
   readonly areKillsFixed?: boolean | undefined;
   /** Set if all kills that are not fixed yet were at a limit that no patch changes. */
   readonly killedByHand?: ByHand | undefined;

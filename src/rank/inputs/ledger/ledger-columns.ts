@@ -33,8 +33,11 @@ function newly(selector: string, range: string, by: readonly (string | undefined
   return `${maxBy(by, `max_over_time(${selector}[${range}]) > 0`)} unless ${maxBy(by, `${selector} offset ${range} > 0`)}`;
 }
 
-/** The pods of the Jobs that succeeded within the range. A Job may outlast its pod, and a CronJob its Job. */
-function podsOfSucceededJobs(scope: QueryScope, rangeMs: number): string {
+/**
+ * Is 1 for the pods of the Jobs that succeeded within the range, and 0 for those of other Jobs that are listed. A Job may outlast
+ * its pod, and a CronJob its Job.
+ */
+function outcomesOfJobs(scope: QueryScope, rangeMs: number): string {
   const { cluster, namespace, pod } = scope.labels.ksm;
   const [wide, range] = [widen(scope, 'pod'), formatDuration(rangeMs)];
   const copied = (query: string, from: string, to: string): string =>
@@ -43,14 +46,18 @@ function podsOfSucceededJobs(scope: QueryScope, rangeMs: number): string {
   const lastSuccess = `max_over_time(${series(wide, 'kube_cronjob_status_last_successful_time')}[${range}])`;
   const cronJobs = copied(`${lastSuccess} > time() - ${rangeMs / 1000}`, 'cronjob', 'owner_name');
   const owned = overRange(series(wide, 'kube_job_owner', 'owner_kind="CronJob"'), range);
-  const jobs = `${changed(series(wide, 'kube_job_status_succeeded'), range)} or (${owned} ${on('owner_name')} ${cronJobs})`;
-  const named = copied(groupBy([cluster, namespace, 'job_name'], jobs), 'job_name', 'created_by_name');
+  const jobs = `${variation(series(wide, 'kube_job_status_succeeded'), range)} > bool 0 or (${owned} ${on('owner_name')} ${cronJobs})`;
+  const named = copied(maxBy([cluster, namespace, 'job_name'], jobs), 'job_name', 'created_by_name');
   const pods = overRange(series(scope, 'kube_pod_info', 'created_by_kind="Job"'), range);
-  return `(${groupBy([cluster, namespace, pod, 'created_by_name'], pods)} ${on('created_by_name')} ${named})`;
+  const byJob = `* on (${labelList([cluster, namespace, 'created_by_name'])}) group_left ()`;
+  return maxBy(
+    [cluster, namespace, pod],
+    `${groupBy([cluster, namespace, pod, 'created_by_name'], pods)} ${byJob} ${named}`,
+  );
 }
 
-/** The series whose value changed. Unlike with `newly`, a gap in the store can't make an old success look new. */
-const changed = (selector: string, range: string): string => `stddev_over_time(${selector}[${range}]) > 0`;
+/** Is above 0 if a value changed. Unlike with `newly`, a gap in the store can't make an old success look new. */
+const variation = (selector: string, range: string): string => `stddev_over_time(${selector}[${range}])`;
 
 const endedFor = (scope: QueryScope, reason: string): string =>
   series(scope, 'kube_pod_container_status_terminated_reason', reason);
@@ -93,7 +100,10 @@ export const ledgerColumns = {
       return maxBy([keys.cluster, keys.namespace, keys.pod], containers);
     },
   },
-  /** `successOutcome` in the hour in which a pod or its Job succeeded. */
+  /**
+   * `successOutcome` in the hour in which a pod's Job succeeded. Its phase counts only without a series of that Job, because a hung
+   * pod that exits with 0 when it is deleted is Succeeded too.
+   */
   outcomes: {
     exporter: 'ksm',
     isAboutRuns: true,
@@ -102,8 +112,8 @@ export const ledgerColumns = {
       const phase = series(scope, 'kube_pod_status_phase', 'phase="Succeeded"');
       // The change may have come just before the range's first sample, so the one before that counts too.
       const longerMs = (parseDurationMs(range) ?? 0) + 5 * minuteMs;
-      const pods = `${changed(phase, formatDuration(longerMs))} or ${podsOfSucceededJobs(scope, longerMs)}`;
-      return groupBy([cluster, namespace, pod], pods);
+      const byPhase = groupBy([cluster, namespace, pod], `${variation(phase, formatDuration(longerMs))} > 0`);
+      return `(${outcomesOfJobs(scope, longerMs)} or ${byPhase}) > 0`;
     },
   },
   /** The number of usage samples in the pod's whole run. */

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
-import { hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { formatDate, hourAt, hourMs } from '../../../base/foundation/time.ts';
 import { sentences } from '../../../base/foundation/words.ts';
 import { largeRaiseCommand, noteFor } from '../../../explain/advice/remedies/review-step.ts';
 import { peakName } from '../../../explain/advice/words/peak-name.ts';
@@ -34,6 +34,7 @@ import {
 } from '../../../explain/sizing/plan-entry.ts';
 import { fewPodsNote } from '../../../explain/sizing/pod-peaks.ts';
 import { recommendRequest, type requestSetters } from '../../../explain/sizing/recommendation.ts';
+import { steadyRatio } from '../../../explain/sizing/rollout-step.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -147,7 +148,7 @@ const limitWouldHelp = 'A memory limit would stop it before it fills a node.';
  * @param place says where the amount is set, if no patch reaches it.
  */
 function answersWithCommand(
-  { largeRaise, answers }: OwnerQuestion,
+  { largeRaise, answers, isUnlimited }: OwnerQuestion,
   { workload }: WorkloadSummary,
   snapshot: Snapshot,
   place: string | undefined,
@@ -161,7 +162,7 @@ function answersWithCommand(
   return {
     first: `${noteSentence(answers.raise)} ${effect}`,
     command,
-    others: [...answers.others.map(noteSentence), onlyLimitHelps].join(' '),
+    others: sentences(...answers.others.map(noteSentence), isUnlimited && onlyLimitHelps).join(' '),
   };
 }
 
@@ -323,9 +324,6 @@ function whyAmount(bytes: number, summary: WorkloadSummary, snapshot: Snapshot):
     : `${formatMebibytes(bytes)} ${reason}.`;
 }
 
-/** If a typical hour reaches this share of the peak, swings explain little of the margin. */
-const steadyRatio = 0.9;
-
 /** Returns the rest of a sentence about the amount. */
 function recommendationReason(
   summary: WorkloadSummary,
@@ -358,5 +356,8 @@ function recommendationReason(
   if (hourly.runDays !== undefined) return `${sum}. A job gets the widest margin`;
   if (!coversDay(hourly)) return `${sum}. Less than a day of samples does not show how much its usage swings`;
   if (medianBytes >= steadyRatio * peakBytes) return sum;
+  const { rolloutStep: step } = summary;
+  if (step !== undefined)
+    return `${sum}. Its usage went from ${formatAmount(step.fromBytes)} to ${formatAmount(step.toBytes)} at the rollout of ${formatDate((step.hour - 1) * hourMs)}, and that step widens the margin`;
   return `${sum}. The margin allows for its swings: a typical hour peaks at only ${formatAmount(medianBytes)}`;
 }

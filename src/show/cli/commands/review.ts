@@ -110,12 +110,13 @@ More options:
     const wishes = await reportWishes(given, context);
     const makesChanges = isWriting || given.patch === true;
     const isReport = !makesChanges && given.output !== 'csv';
+    const marks = { needsMarks: true, needsEarlierMarks: given.limits === true };
     const loaded = await loadReview(source, context, {
       needsNodeDays: isReport,
       // Before it makes changes, the command reviews the other clusters in full.
       needsNamesakes: !makesChanges,
       needsWeek: isReport,
-      needsMarks: true,
+      ...marks,
     });
     const { snapshot, facts, week } = loaded;
     const seen = workloadsIn(snapshot);
@@ -151,7 +152,7 @@ More options:
       return { ...review(agreed), ...included };
     };
     const fleet = makesChanges
-      ? await loadFleet({ source, snapshot, chosen, reviewOthers }, context)
+      ? await loadFleet({ source, snapshot, chosen, reviewOthers, marks }, context)
       : { chosen };
     const report = isReport ? await loadReport(chosen, wishes, reading) : chosen;
     const pools = given.output === 'csv' ? await loadPools(reading) : [];

@@ -4,7 +4,6 @@ import { compareText } from '../../../base/foundation/text.ts';
 import { formatDate } from '../../../base/foundation/time.ts';
 import { rankFields } from '../../../base/kubelet/place.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
-import { measuredPeakBytes } from '../../../explain/sizing/hourly-peaks.ts';
 import { abstentionText } from '../../../explain/sizing/recommendation.ts';
 import type { NodePool } from '../../../plan/placement/node-pools.ts';
 import type { ScopedReview } from '../../../plan/review/choice.ts';
@@ -34,7 +33,7 @@ const fields = {
   workload: ({ workload }) => workload.name,
   replicas: ({ replicas }) => replicas,
   requestBytes: ({ requestBytes }) => requestBytes ?? null,
-  peakBytes: (one) => measuredPeakBytes(one) ?? null,
+  peakBytes: (one) => one.peakBytes ?? null,
   p99Bytes: ({ hourly }) => hourly?.p99Bytes ?? null,
   p95Bytes: ({ hourly }) => hourly?.p95Bytes ?? null,
   timeOverRequestRatio: ({ hourly }) => hourly?.timeOverRequestRatio ?? null,
@@ -162,9 +161,7 @@ export function reviewCsv(
       exception: exceptionText(one) ?? null,
       ...planFields(entryOf(one, review)),
       peakRequestRatio:
-        one.hourly && one.requestBytes
-          ? Number(((measuredPeakBytes(one) ?? 0) / one.requestBytes).toFixed(3))
-          : null,
+        one.hourly && one.requestBytes ? Number(((one.peakBytes ?? 0) / one.requestBytes).toFixed(3)) : null,
       ...rankFields(earliestRank(one.pods)),
       team: teamOf?.(one.workload) ?? null,
       pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),

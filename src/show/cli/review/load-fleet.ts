@@ -9,7 +9,7 @@ import { clustersIn } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { matchersOf } from '../../../sources/backend.ts';
 import { sourceOfClusters } from '../../../sources/review/other-source.ts';
-import type { ReviewReading } from '../../../sources/review/review.ts';
+import type { ReviewNeeds, ReviewReading } from '../../../sources/review/review.ts';
 import type { PrometheusSource, Source } from '../../../sources/source.ts';
 import { UnusableInputsError } from '../../../sources/unusable-inputs.ts';
 import { readSharers } from '../../../sources/workloads/shared-cuts.ts';
@@ -23,11 +23,13 @@ interface Chosen {
   readonly chosen: ScopedReview;
   /** Reviews other clusters with the settings of this command. */
   readonly reviewOthers: (reading: ReviewReading) => Review;
+  /** Which high-water marks those settings need. */
+  readonly marks: ReviewNeeds;
 }
 
 /** @throws PrometheusError */
 export async function loadFleet(
-  { source, snapshot, chosen, reviewOthers }: Chosen,
+  { source, snapshot, chosen, reviewOthers, marks }: Chosen,
   context: CommandContext,
 ): Promise<Fleet> {
   if (source.kind !== 'prometheus') return { chosen };
@@ -44,7 +46,7 @@ export async function loadFleet(
       backend,
       async (others) =>
         selector.isNarrowed
-          ? await readClusters(sourceOfClusters(source, backend, selector, others), context)
+          ? await readClusters(sourceOfClusters(source, backend, selector, others), context, marks)
           : undefined,
     );
     return { chosen, cluster, compared: reading && reviewOthers(reading), ...sharers };
@@ -55,9 +57,10 @@ export async function loadFleet(
 async function readClusters(
   source: PrometheusSource,
   context: CommandContext,
+  marks: ReviewNeeds,
 ): Promise<ReviewReading | undefined> {
   try {
-    return await loadReview(source, context, { needsMarks: true });
+    return await loadReview(source, context, marks);
   } catch (error) {
     if (error instanceof UnusableInputsError) return undefined;
     throw error;

@@ -11,8 +11,8 @@ import { cases, lastRelease, missing, recorded, surface } from './releases.ts';
 const session = startSession();
 afterAll(() => session.end());
 
-/** `--compare` refuses a review from the future, and the newest recorded one is from January 8. */
-const laterSession = startSession({ nowMs: Date.parse('2027-01-09T00:00:00Z') });
+/** `--compare` refuses a review from the future, and the newest recorded one is from January 9. */
+const laterSession = startSession({ nowMs: Date.parse('2027-01-10T00:00:00Z') });
 afterAll(() => laterSession.end());
 
 /** The command as the program defines it, with the options that its help hides. */

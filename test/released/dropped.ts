@@ -11,21 +11,7 @@ export const dropped = {
   /** Folders of rule files and dashboards. */
   folders: [],
   /** Titles of panels and rows. */
-  panels: [
-    'All workloads',
-    'Workloads by excess over their request',
-    'Requests to change',
-    'Workloads that can free the most',
-    'What each change adds or frees',
-    'Workloads to change, in all classes and groups',
-    'The plan',
-    'Patches add',
-    'Patches free',
-    'Pods over their request',
-    'Peak / request by hour, for the 8 highest, in all classes and groups',
-    'Worst rank',
-    'Peaks of all pools',
-  ],
+  panels: [],
   links: [],
   chartValues: [],
 } as const;

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 /** What the last release offered and wrote, and the stored files of the commit that introduced each format. */
 export const recorded = 'test/released/recorded';
 
-export const lastRelease = '0242fd7';
+export const lastRelease = '6e83b94';
 
 const read = (name: string) => JSON.parse(readFileSync(`${recorded}/${lastRelease}/${name}`, 'utf8'));
 

@@ -25,7 +25,8 @@ it.each([
   ['Pod', 'copy-rows-customer', 'copy-rows', false],
   ['Job', 'copy-rows-u7ykw0ai', 'copy-rows-u7ykw0ai', true],
   ['Job', 'review-4401', 'review', true],
-  ['Job', 'shard-12', 'shard-12', false],
+  ['Job', 'migrate-33', 'migrate', true],
+  ['Pod', 'shard-12', 'shard-12', false],
   ['Pod', 'runner-project-7-concurrent-2-u7ykw0ai', 'runner-project-7-concurrent-2-u7ykw0ai', true],
 ])('the %s %s may be a run of %s, and looks generated: %s', (kind, name, wantFamily, wantGenerated) => {
   expect([withoutUniqueEnd(name, kind), looksGenerated(name, kind)]).toEqual([wantFamily, wantGenerated]);

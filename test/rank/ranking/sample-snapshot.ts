@@ -72,7 +72,7 @@ export function windowOf(peaks: Readonly<Record<string, number>> = {}): History 
         ? undefined
         : { peakBytes, timeOverRequestRatio: 0.25, observedHours: 168 };
     },
-    ofWorkload: ({ name }) => ({ facts: {}, hours: hoursOf(peaks[name]) }),
+    ofWorkload: ({ name }) => ({ facts: {}, peakBytes: peaks[name], hours: hoursOf(peaks[name]) }),
   };
 }
 

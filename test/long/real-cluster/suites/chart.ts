@@ -27,7 +27,7 @@ interface Cluster {
   readonly node: ClusterNode;
 }
 
-const releasedCommit = '0242fd7';
+const releasedCommit = '6e83b94';
 /** As OpenShift assigns them: the image has no such user, and the primary group is 0. */
 const assignedId = 1_000_680_000;
 

@@ -98,10 +98,10 @@ test('an oversized job with too few runs is named with that reason', async () =>
   for (const twin of ['busy', 'resting'])
     expect(unwrapped(screen)).toMatch(
       new RegExp(
-        `young-${twin} peaked at 750Mi of its 6Gi, but it ran on only 3 days, and a lower request needs 5`,
+        `young-${twin} peaked at 750Mi of its 6Gi, but it ran on only 3 days, and a lower request needs 4`,
       ),
     );
-  expect(await views.screen('jobs/young-resting')).toMatch(/a lower request needs .* runs on 5\s+days/);
+  expect(await views.screen('jobs/young-resting')).toMatch(/a lower request needs .* runs on 4\s+days/);
 });
 
 test('neither twin gets advice if the backend warns about its answers', async () => {

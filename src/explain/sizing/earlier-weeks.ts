@@ -3,7 +3,7 @@
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import type { EarlierPeak, LookBack, Runs } from '../../rank/cluster/workloads/workload-figures.ts';
-import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
+import { highest } from '../../rank/ledger/hour-rows.ts';
 import type { Template } from '../../rank/ledger/ledger.ts';
 import {
   type CountedTemplate,
@@ -13,6 +13,7 @@ import {
 } from '../../rank/ledger/todays-containers.ts';
 import { limitAtKill, type Past, withoutHours } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
+import { dayOf } from './day-row.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import { countRunDays } from './hourly-peaks.ts';
 
@@ -106,11 +107,9 @@ function hoursAround(hours: readonly number[], place: number): number {
 /** Within this factor of the window's peak, earlier usage takes too little of a cut to be worth more queries, or a question. */
 const closeRatio = 1.25;
 /** A small container may differ by this much more. */
-export const closeBytes = 16 * mebibyte;
+const closeBytes = 16 * mebibyte;
 
 const highBytesOver = (hours: readonly number[]): number => closeRatio * highest(hours) + closeBytes;
-
-const dayOf = (hour: number): number => Math.floor((hour - 1) / 24);
 
 /** Also returns the days that stand out from the window, and the peaks of all others, so that an owner can skip them with one answer. */
 export function earlierPeaksOf(
@@ -137,14 +136,6 @@ export function earlierPeaksOf(
   const ranges = highDays.map((day) => ({ first: 24 * day + 1, last: 24 * (day + 1) }));
   const other = findEarlierPeaks({ ...search, covered: withoutHours(covered, ranges) });
   return { ...peaks, highDays, otherPeakBytes: other.peakBytes, otherContainers: other.containers };
-}
-
-/** The days from the first hour with usage until the end of the period. */
-export function daysWithData(templates: readonly Template[], period: HourRange): number {
-  const firstOf = ({ podPeaks }: Template): number =>
-    listHours(podPeaks, period).findIndex((bytes) => bytes >= 0);
-  const places = templates.map(firstOf).filter((place) => place >= 0);
-  return Math.max(1, Math.round((period.last - period.first - Math.min(...places)) / 24));
 }
 
 /** Returns undefined if the job had no run in the period. */

@@ -10,6 +10,7 @@ import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { HeldCut, RarePeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import { rangesOf } from '../../rank/ledger/hour-states.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
+import { dayOf } from './day-row.ts';
 import { earlierPeakText } from './look-back-text.ts';
 
 /** A clause, such as `it used 3400Mi on 2026-12-20 for 2 hours, which counts until 2027-01-24`. */
@@ -55,7 +56,7 @@ export function rarePeakSkipStep(
   { workload, exception }: Pick<WorkloadSummary, 'workload' | 'exception'>,
   { peakHours }: RarePeak,
 ): string {
-  const days = peakHours.map((hour) => Math.floor((hour - 1) / 24));
+  const days = peakHours.map(dayOf);
   return `if that won't return, ${skipStep(workload, days, exception && (exception.skippedDays ?? []))}`;
 }
 

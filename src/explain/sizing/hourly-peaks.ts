@@ -100,7 +100,8 @@ export function coversDay(hourly: Pick<HourlyPeaks, 'observedHours'> | undefined
   return hourly !== undefined && hourly.observedHours >= 24;
 }
 
-export const minRunDays = 5;
+/** The look-back has five runs of a weekly job, and a holiday or a gap may take one. */
+export const minRunDays = 4;
 
 /**
  * Less than a day is enough to raise a request, but not to lower it: the workload may need more at night. A job works only in

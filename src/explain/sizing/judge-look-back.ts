@@ -3,10 +3,16 @@
 import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { type EarlierTemplate, type HourlyKill, joinTemplates } from '../../rank/ledger/earlier-templates.ts';
 import { type Template, templateKey } from '../../rank/ledger/ledger.ts';
-import { compareContainers, splitInto } from '../../rank/ledger/todays-containers.ts';
+import {
+  compareContainers,
+  splitInto,
+  todaysNeeds,
+  withTodaysContainers,
+} from '../../rank/ledger/todays-containers.ts';
 import { withoutOtherRoles } from '../../rank/ledger/workloads.ts';
 import { type CountedWindow, countPast, type Past, withoutHours } from './counted-hours.ts';
-import { daysWithData, earlierPeaksOf, judgeRuns, type PeakSearch } from './earlier-weeks.ts';
+import { daysOf } from './day-row.ts';
+import { earlierPeaksOf, judgeRuns, type PeakSearch } from './earlier-weeks.ts';
 import type { EarlierPast } from './history.ts';
 
 /** Returns what a lower request must cover in addition to the window. */
@@ -28,7 +34,10 @@ export function judgeLookBack(own: CountedWindow, { read, unowned, firstHour }: 
       hour > window.first + leavingHours && bytes <= (hours[hour - window.first] ?? 0),
   };
   return {
-    days: daysWithData([...whole.all, ...unowned], period),
+    ...daysOf(todaysNeeds([...withTodaysContainers(whole.all, current), ...named], period).hours, {
+      ...whole,
+      period,
+    }),
     ...earlierPeaksOf(search, { hours, containerHours }),
     ...(past.isInRuns && whole !== past && { runs: judgeRuns(owned, whole.current, period) }),
   };

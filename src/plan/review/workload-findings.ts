@@ -196,7 +196,7 @@ export const workloadFindings = {
         remedy:
           hourly.runDays === undefined
             ? 'do not lower its request until 24 hours have data'
-            : `do not lower its request until it has run on ${minRunDays} days; a longer --window.duration covers more runs`,
+            : `do not lower its request until it has run on ${minRunDays} days`,
       },
   },
   ...classFindings,

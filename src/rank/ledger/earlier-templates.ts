@@ -6,14 +6,15 @@ import type { KillStep } from '../inputs/incidents/kill-series.ts';
 import { type HourRow, highest, listHours, rowOfHours } from './hour-rows.ts';
 import { type Template, templateKey } from './ledger.ts';
 
-/** An OOM kill of a container, by its name at that time. */
+/** The OOM kills of a container in one hour, by its name at that time. */
 export interface HourlyKill {
   readonly hour: number;
   readonly container: string;
+  readonly count: number;
 }
 
-export function hourlyKillOf({ atMs, container }: KillStep): HourlyKill {
-  return { hour: hourAt(atMs - 1), container };
+export function hourlyKillOf({ atMs, container, count }: KillStep): HourlyKill {
+  return { hour: hourAt(atMs - 1), container, count };
 }
 
 export interface EarlierTemplate extends Template {
@@ -54,9 +55,20 @@ export function joinTemplates(all: readonly EarlierTemplate[], period: HourRange
       ),
       containerPeaks: joinRows('containerPeaks'),
       columns: joinRows('columns'),
-      kills: parts.flatMap(({ kills }) => kills).filter(({ hour }) => hour <= period.last),
+      kills: joinedKills(parts).filter(({ hour }) => hour <= period.last),
     };
   });
+}
+
+/** Two reads of an hour have the same kills, so the higher count wins. */
+function joinedKills(parts: readonly EarlierTemplate[]): HourlyKill[] {
+  const joined = new Map<string, HourlyKill>();
+  for (const { kills } of parts)
+    for (const [key, same] of Map.groupBy(kills, ({ hour, container }) => `${hour} ${container}`)) {
+      const count = same.reduce((sum, kill) => sum + kill.count, 0);
+      if (count >= (joined.get(key)?.count ?? 0)) joined.set(key, { ...(same[0] as HourlyKill), count });
+    }
+  return [...joined.values()];
 }
 
 function joinedRow(rows: readonly HourRow[], period: HourRange): HourRow | undefined {

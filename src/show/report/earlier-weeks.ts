@@ -1,6 +1,7 @@
 /** Says how far back the lower requests of a review hold. */
 
 import { count } from '../../base/foundation/words.ts';
+import { countGaps } from '../../explain/sizing/day-row.ts';
 import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
 import { coveredDays } from '../../explain/sizing/look-back-text.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
@@ -16,5 +17,7 @@ export function coveredText(lowered: readonly WorkloadReview[]): string | undefi
   const days = lowered.map(coveredDays);
   if (days.length === 0) return undefined;
   const mostDays = days.reduce((a, b) => Math.max(a, b));
-  return `Lower requests cover ${days.every((one) => one === mostDays) ? 'the last' : 'up to'} ${count(mostDays, 'day')}${lowered.map(exceptSkippedDays).find(Boolean) ?? ''}.`;
+  const areTheLast =
+    days.every((one) => one === mostDays) && !lowered.some(({ lookBack }) => countGaps(lookBack?.row) > 0);
+  return `Lower requests cover ${areTheLast ? 'the last' : 'up to'} ${count(mostDays, 'day')}${lowered.map(exceptSkippedDays).find(Boolean) ?? ''}.`;
 }

@@ -23,7 +23,7 @@ const storedTemplate = z.object({
   podPeaks: storedRow.optional(),
   containerPeaks: namedRows,
   columns: namedRows,
-  kills: z.array(z.object({ hour: z.int(), container: z.string() })).readonly(),
+  kills: z.array(z.object({ hour: z.int(), container: z.string(), count: z.number().default(1) })).readonly(),
 });
 
 const poolDay = z.object({

@@ -3,7 +3,6 @@
 import { finishInBackground } from '../../base/foundation/background.ts';
 import type { Steps } from '../../base/foundation/steps.ts';
 import { hourAt } from '../../base/foundation/time.ts';
-import { closeBytes } from '../../explain/sizing/earlier-weeks.ts';
 import type { History, WorkloadHistory } from '../../explain/sizing/history.ts';
 import {
   hoursPerSlot,
@@ -18,7 +17,6 @@ import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { slotAt } from '../../rank/inputs/queries/slots.ts';
 import { type EarlierTemplate, joinTemplates } from '../../rank/ledger/earlier-templates.ts';
-import { highest } from '../../rank/ledger/hour-rows.ts';
 import { hoursIn } from '../../rank/ledger/hour-states.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
 import type { LedgerReader } from '../ledger/reader.ts';
@@ -100,7 +98,7 @@ function judge(
       ? []
       : joinTemplates([template], { first: template.firstHour - 1, last });
   });
-  const lookBack = {
+  const lookBack: LookBack = {
     days: 1,
     ...history.lookBack?.({
       read: withoutNeighbors(read, workload, seenHour),
@@ -109,7 +107,7 @@ function judge(
     }),
     ...(formerClusters.length > 0 && { formerClusters }),
   };
-  return { lookBack, needsHours: mayHaveKills || hasFewRuns(summary) || standsOut(lookBack, history) };
+  return { lookBack, needsHours: mayHaveKills || hasFewRuns(summary) || lookBack.highDays !== undefined };
 }
 
 /** The ended clusters from which the workload may have moved. */
@@ -127,13 +125,4 @@ function findFormerClusters(past: FoundPast, kept: readonly EarlierTemplate[], t
   return [...Map.groupBy([...ofStore, ...ofLedger], ({ cluster = '' }) => cluster)].flatMap(
     ([name, peaks]) => (ranAlongside(peaks, own, seen) ? [] : name),
   );
-}
-
-/** If the window leaves usage out, that usage may have begun earlier, so any higher bound matters. */
-function standsOut(
-  { peakBytes = 0, highDays }: LookBack,
-  { hours = [], measuredHours = [] }: WorkloadHistory,
-): boolean {
-  const leavesOut = highest(measuredHours) > highest(hours);
-  return highDays !== undefined || (leavesOut && peakBytes > highest(hours) + closeBytes);
 }

@@ -146,6 +146,7 @@ export const sameFields = {
   fewPods: ['highPods', 'pods', 'peakBytes', 'otherPeakBytes'],
   lookBack: [
     'days',
+    'row',
     'peakBytes',
     'atMs',
     'isOfKill',

@@ -379,6 +379,13 @@ export interface StoredWorkload {
   readonly lookBack?:
     | {
         readonly days: number;
+        readonly row?:
+          | {
+              readonly firstDay: number;
+              readonly dailyBytes: readonly number[];
+              readonly dailyKills?: readonly number[] | undefined;
+            }
+          | undefined;
         readonly peakBytes?: Amount;
         readonly atMs?: Amount;
         readonly isOfKill?: true | undefined;

@@ -44,12 +44,12 @@ function ended(pod: PodSpec, atMs: number, reason: string): PodSpec {
   return { ...pod, end: { atMs, phase }, deletedMs: atMs + 8 * minuteMs };
 }
 
-/** A run on each of five days, which is just enough. */
+/** A run on each of four days, which is just enough. */
 function job(
   name: string,
   end: (pod: PodSpec, startMs: number, day: number) => PodSpec | PodSpec[],
 ): PodSpec[] {
-  return [0, 1, 4, 5, 6].flatMap((day) => {
+  return [0, 1, 4, 6].flatMap((day) => {
     const createdMs = lastHourMs - day * dayMs + 5 * minuteMs;
     const owner = { kind: 'Job', name: `${name}-${29_000_100 - day}` };
     const workload = { kind: 'CronJob', name };

@@ -143,10 +143,22 @@ export interface EarlierPeak {
   readonly killBytes?: number | undefined;
 }
 
+/** One entry for each day in UTC of the whole look-back, oldest first. It includes the window, and skipped days. */
+export interface DayRow {
+  /** Counted from 1970. */
+  readonly firstDay: number;
+  /** The highest usage of one pod with today's containers; 0 = a job had no run; negative = the day was not read. */
+  readonly dailyBytes: readonly number[];
+  /** Omitted if there were none. */
+  readonly dailyKills?: readonly number[] | undefined;
+}
+
 /** What counts of a workload's past in addition to the window's figures. See explain/sizing/earlier-weeks.ts. */
 export interface LookBack extends Pick<EarlierPeak, 'killBytes'> {
-  /** How many days a lower request covers, including the window. */
+  /** How many days a lower request covers, including the window. Days that were not read don't count. */
   readonly days: number;
+  /** Older snapshot files lack it. */
+  readonly row?: DayRow | undefined;
   /** The highest usage of one pod with today's containers, and about when that was. */
   readonly peakBytes?: number | undefined;
   readonly atMs?: number | undefined;

@@ -6,6 +6,7 @@ import { rankFields } from '../../../base/kubelet/place.ts';
 import { nearestName } from '../../../explain/advice/names/nearest-name.ts';
 import { workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
+import { dailyPeaksOf } from '../../../explain/sizing/day-row.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { decidingPeakOf, lastRunText } from '../../../explain/sizing/look-back-text.ts';
@@ -48,6 +49,13 @@ export type RatioCondition = z.infer<typeof ratioCondition>;
 export type ConditionLookup = (summary: WorkloadSummary) => RatioCondition | undefined;
 
 const findingFields = { id: z.string(), title: z.string(), numbers: z.string(), remedy: z.string() };
+const dailyPeak = z.object({
+  date: z.string().describe('In UTC, such as 2026-12-20.'),
+  peakBytes: bytesOrNull.describe("The highest usage of one pod with today's containers."),
+  oomKills: z.number(),
+  isRead: z.boolean().describe("It has samples, or is a day without a run after a job's first one."),
+  isSkipped: z.boolean().describe('Its entry in review.exception skips the day.'),
+});
 const workloadRow = z.object({
   cluster,
   namespace: z.string(),
@@ -120,6 +128,12 @@ const workloadRow = z.object({
     .string()
     .optional()
     .describe('The peak and date of the last run, for a job that had none in the window.'),
+  dailyPeaks: z
+    .array(dailyPeak)
+    .optional()
+    .describe(
+      'Each day of the look-back, oldest first. Only with the parameter workload, and if its earlier weeks were read.',
+    ),
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -215,6 +229,7 @@ export function workloadListOf(
     ...planFields(entryOf(summary)),
     ...busierFields(entryOf(summary)),
     ...gainFields(snapshot.gains?.get(workloadKeyText(summary.workload)), entryOf(summary)),
+    ...(name !== undefined && summary.lookBack?.row && { dailyPeaks: dailyPeaksOf(summary) }),
   }));
   const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes
@@ -311,7 +326,9 @@ function runAmounts({ changeBytes, ...amounts }: WorkloadAmounts, share: number)
 
 /** The CSV has a header, and leaves unknown numbers empty. `cluster` is a column only if a cluster label is configured. */
 export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClusterLabel }: Snapshot): string {
-  const columns = Object.keys(workloadRow.shape).filter((column) => hasClusterLabel || column !== 'cluster');
+  const columns = Object.keys(workloadRow.shape).filter(
+    (column) => column !== 'dailyPeaks' && (hasClusterLabel || column !== 'cluster'),
+  );
   // Spreadsheets would run names that start with = or @ as formulas.
   const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));
   return stringify(texts, { header: true, columns, cast: { string: spreadsheetText, boolean: String } });
@@ -329,6 +346,7 @@ export function workloadFigures(
   | 'changeBytes'
   | 'exception'
   | 'alertCondition'
+  | 'dailyPeaks'
   | keyof typeof planRow.shape
   | keyof typeof standingRow.shape
   | keyof typeof rankCaveats.shape

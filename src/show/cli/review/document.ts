@@ -3,6 +3,7 @@
 import { compareText } from '../../../base/foundation/text.ts';
 import { formatDate } from '../../../base/foundation/time.ts';
 import { rankFields } from '../../../base/kubelet/place.ts';
+import { dailyPeaksOf } from '../../../explain/sizing/day-row.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { abstentionText } from '../../../explain/sizing/recommendation.ts';
 import type { NodePool } from '../../../plan/placement/node-pools.ts';
@@ -122,6 +123,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       lookBack: one.lookBack ? lookBackFields(one.lookBack) : null,
       ...busierFields(entryOf(one, review)),
       ...gainFieldsOf(one, review),
+      dailyPeaks: one.lookBack?.row ? dailyPeaksOf(one) : null,
     })),
   };
 }

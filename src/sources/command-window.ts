@@ -1,5 +1,5 @@
 /** How a command reads the window: for which pods, from which cache, and next to which other work. */
-import { type LookedBack, noWorkloadPasts } from '../rank/ledger/looked-back.ts';
+import { type LookedBack, nothingLookedBack } from '../rank/ledger/looked-back.ts';
 import type { Snapshot } from '../rank/ranking/snapshot.ts';
 import { prepareCacheFile } from './cache-folder.ts';
 import { createLedgerReader, type LedgerReader } from './ledger/reader.ts';
@@ -39,7 +39,7 @@ export async function createCommandWindow(
   // The cache has the whole history of all pods up to now, so no other question may use it or add to it.
   const isCacheable =
     context !== undefined && context.presentMs === undefined && subject === 'all' && !isCoreOnly;
-  const lookedBack: LookedBack = { workloads: noWorkloadPasts(), pools: new Map() };
+  const lookedBack = nothingLookedBack();
   const cache = isCacheable ? await chooseCache(source, backend, context, lookedBack) : undefined;
   const ledger = createLedgerReader({
     ...backend,
@@ -90,6 +90,7 @@ async function chooseCache(
     ...backend,
     file,
     windowMs,
+    lookBackMs: source.config.reviewLookBackMs,
     dialect,
     lookedBack,
     renames: source.renames,

@@ -19,6 +19,7 @@ const slowFiles: readonly string[] = [
   'usage/run-the-service/bad-backends',
   'usage/explain-incidents/recorded-incidents',
   'usage/review-capacity/window-cache',
+  'usage/review-capacity/changing-store',
   'usage/explain-incidents/rounding-frontend',
   'plan/months/months',
   'deploy/release',

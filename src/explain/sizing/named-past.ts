@@ -1,14 +1,11 @@
 /** What a search by name has found of a workload: an upper bound, which counts wherever no owner was read. */
 
-import { hourMs } from '../../base/foundation/time.ts';
 import { lastingKinds, ownerNameOf } from '../../rank/cluster/names/role.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { likelyOwnerOf } from '../../rank/cluster/workloads/workload.ts';
-import { type SlotRange, slotMs, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
+import { hoursOfSlots, hoursPerSlot, type SlotRange, slotsPerDay } from '../../rank/inputs/queries/slots.ts';
 import type { EarlierTemplate } from '../../rank/ledger/earlier-templates.ts';
 import { type HourRow, highest, listHours, rowOfHours } from '../../rank/ledger/hour-rows.ts';
-
-export const hoursPerSlot = slotMs / hourMs;
 
 export interface SlotPeak {
   /** The workload's own cluster, or another name that it may have had. */
@@ -19,8 +16,8 @@ export interface SlotPeak {
   readonly bytes: number;
 }
 
-export function peakInSlot({ podPeaks }: EarlierTemplate, slot: number): number {
-  return highest(listHours(podPeaks, { first: (slot - 1) * hoursPerSlot + 1, last: slot * hoursPerSlot }));
+function peakInSlot({ podPeaks }: EarlierTemplate, slot: number): number {
+  return highest(listHours(podPeaks, hoursOfSlots({ first: slot, last: slot })));
 }
 
 /** Two reads of the same pod may differ by this factor. */
@@ -83,6 +80,11 @@ function byContainers(peaks: readonly SlotPeak[]): SlotPeak[][] {
   return [...groups.values()];
 }
 
+/** The owner that a read of the workload's earlier hours would find. */
+export function topOwnerOf(workload: WorkloadKey): WorkloadKey {
+  return likelyOwnerOf({ ...workload, name: ownerNameOf(workload.name) });
+}
+
 /** Workloads that both ran for longer than this, and began within it, are neighbors. */
 const overlapHours = 24;
 
@@ -96,7 +98,7 @@ export function withoutNeighbors(
   workload: WorkloadKey,
   seenHour: number,
 ): EarlierTemplate[] {
-  const { kind, name } = likelyOwnerOf({ ...workload, name: ownerNameOf(workload.name) });
+  const { kind, name } = topOwnerOf(workload);
   const own = templates.filter(({ owner }) => owner.kind === kind && owner.name === name);
   const firstHour = Math.min(seenHour, ...own.map((template) => template.firstHour));
   return templates.filter((template) => {

@@ -6,7 +6,7 @@ import type { Pod, WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { ownerTextLookup, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
 import { every } from '../../rank/inputs/refresh/schedule.ts';
-import { type LookedBack, noWorkloadPasts } from '../../rank/ledger/looked-back.ts';
+import { type LookedBack, nothingLookedBack } from '../../rank/ledger/looked-back.ts';
 import type { PoolDay } from '../../rank/ledger/pool-days.ts';
 import { clustersIn } from '../../rank/ranking/ranked-node.ts';
 import { mapWorkloads, type Snapshot } from '../../rank/ranking/snapshot.ts';
@@ -18,9 +18,7 @@ import { poolNames, poolWeek } from './pool-facts.ts';
 import { sizing } from './sizing.ts';
 import type { CoreFacts, SnapshotExtra } from './snapshot-extra.ts';
 
-/** A result from before the window lost the beginning of a usage doesn't cover that usage. */
-const keyOf = ({ workload, lookBack: unplaced }: WorkloadSummary): string =>
-  joinKey(workloadKeyText(workload), String(unplaced !== undefined));
+const keyOf = ({ workload }: WorkloadSummary): string => workloadKeyText(workload);
 
 interface LookBacks {
   readonly results: ReadonlyMap<string, LookBack>;
@@ -31,7 +29,7 @@ const clusterText = ({ nodes }: Snapshot): string => clustersIn(nodes).join();
 
 export const lookBack: SnapshotExtra<
   LookBacks,
-  Pick<CoreFacts, 'lookedBack' | 'ledger'>,
+  Pick<CoreFacts, 'lookedBack' | 'ledger' | 'phase'>,
   LookedBack['workloads']
 > = {
   name: 'look_back',
@@ -42,24 +40,24 @@ export const lookBack: SnapshotExtra<
   needs: [sizing],
   interval: every(
     60,
-    'Earlier weeks of the workloads that may get a lower request, run seldom, or are killed at their limit',
+    'Earlier weeks of the workloads that may get a lower request, run seldom, or are killed at their limit; all weeks again once a day',
     'another workload needs them, or the clusters change',
   ),
-  createMemory: (_client, { lookedBack }) => lookedBack?.workloads ?? noWorkloadPasts(),
+  createMemory: (_client, { lookedBack = nothingLookedBack() }) => lookedBack.workloads,
   isTriggered: ({ snapshot }, { results, clusters }) =>
     clusters !== clusterText(snapshot) ||
     snapshot.workloads.some((one) => needsEarlierWeeks(one) && !results.has(keyOf(one))),
-  run(question, { snapshot, ledger }, { memory: known }) {
+  run(question, { snapshot, ledger, phase }, { memory: known }) {
     const { workloads, nodes, inputs, windowSeconds, lookBackSeconds = windowSeconds } = snapshot;
     const clusters = clusterText(snapshot);
-    const candidates = workloads.filter(needsEarlierWeeks);
-    return readLookBacks(candidates, {
+    return readLookBacks(workloads, {
       ...question,
       usage: usageSourceOf({ usageMetric: inputs.find(({ id }) => id === 'pod_usage')?.source }),
       windowMs: 1000 * windowSeconds,
       lookBackMs: 1000 * lookBackSeconds,
       clusters: clustersIn(nodes),
-      podsOf: podLookup(candidates.length > 0 ? nodes : []),
+      podsOf: podLookup(nodes),
+      isService: phase !== undefined,
       ledger,
       known,
     }).then((found) => ({
@@ -95,7 +93,7 @@ function mayOfferNodes({ nodes, poolWeek: week }: Snapshot): boolean {
 
 export const poolLookBack: SnapshotExtra<
   readonly PoolDay[],
-  Pick<CoreFacts, 'lookedBack'>,
+  Pick<CoreFacts, 'lookedBack' | 'phase'>,
   LookedBack['pools']
 > = {
   name: 'pool_look_back',
@@ -103,10 +101,10 @@ export const poolLookBack: SnapshotExtra<
   cost: 'No node is offered for removal.',
   keptMinutes: 60,
   needs: [poolNames, poolWeek],
-  interval: every(60, 'Earlier weeks of pools, if one may give up nodes'),
-  createMemory: (_client, { lookedBack }) => lookedBack?.pools ?? new Map(),
+  interval: every(60, 'Earlier weeks of pools, if one may give up nodes; all weeks again once a day'),
+  createMemory: (_client, { lookedBack = nothingLookedBack() }) => lookedBack.pools,
   isReady: ({ snapshot }) => mayOfferNodes(snapshot),
-  run(question, { snapshot, runner }, { memory: known }) {
+  run(question, { snapshot, runner, phase }, { memory: known }) {
     const { nodes, windowSeconds, lookBackSeconds = windowSeconds } = snapshot;
     return readPoolDays({
       ...question,
@@ -116,6 +114,7 @@ export const poolLookBack: SnapshotExtra<
       nodes: nodes.length,
       traits: runner.resultOf(poolNames)?.traits ?? new Map(),
       known,
+      isService: phase !== undefined,
     });
   },
   apply: (snapshot, poolDays) => ({ ...snapshot, poolDays }),

@@ -5,12 +5,6 @@ import type { HourRow } from '../../rank/ledger/hour-rows.ts';
 import type { LookedBack } from '../../rank/ledger/looked-back.ts';
 import { storedSpec } from './stored-ledger.ts';
 
-const namedPeaks = z.object({
-  first: z.int(),
-  readUntil: z.int(),
-  rows: z.array(z.object({ cluster: z.string(), container: z.string(), bytes: z.array(z.number()) })),
-});
-
 /** The last hour, and the bytes of the slots. */
 const storedRow = z.tuple([z.int(), z.base64()]);
 const namedRows = z.array(z.tuple([z.string(), storedRow]));
@@ -23,7 +17,7 @@ const storedTemplate = z.object({
   podPeaks: storedRow.optional(),
   containerPeaks: namedRows,
   columns: namedRows,
-  kills: z.array(z.object({ hour: z.int(), container: z.string(), count: z.number().default(1) })).readonly(),
+  kills: z.array(z.object({ hour: z.int(), container: z.string(), count: z.number() })).readonly(),
 });
 
 const poolDay = z.object({
@@ -36,42 +30,60 @@ const poolDay = z.object({
   usedBytes: z.number(),
 });
 
+const pastRow = z.object({
+  cluster: z.string().optional(),
+  peaks: namedRows,
+  templates: z.array(storedTemplate),
+});
+const cursors = z.partialRecord(z.enum(['pods', 'containers', 'kills', 'hours']), z.int());
+
 export const lookBackSchema = z.object({
-  workloads: z.array(z.tuple([z.string(), namedPeaks])),
-  hours: z.array(z.tuple([z.string(), z.int(), z.array(storedTemplate)])).default([]),
-  pools: z.array(z.tuple([z.int(), z.array(poolDay).readonly()])),
+  rows: z.array(z.tuple([z.string(), pastRow])),
+  cursors: z.array(z.tuple([z.string(), cursors])),
+  poolDays: z.array(z.tuple([z.int(), z.array(poolDay).readonly()])),
+  poolCursors: z.array(z.int()),
 });
 type StoredLookBack = z.output<typeof lookBackSchema>;
 
 export function storeLookBack({ workloads, pools }: LookedBack): StoredLookBack {
   return {
-    workloads: [...workloads.peaks],
-    hours: Array.from(workloads.hours, ([key, { lastHour, templates }]) => [
+    rows: Array.from(workloads.rows, ([key, { cluster, peaks, templates }]) => [
       key,
-      lastHour,
-      templates.map(storeTemplate),
+      { cluster, peaks: storeAll(peaks), templates: templates.map(storeTemplate) },
     ]),
-    pools: [...pools],
+    cursors: [...workloads.cursors],
+    poolDays: [...pools.days],
+    poolCursors: [...pools.cursors],
   };
 }
 
-export function restoreLookBack({ workloads, hours, pools }: StoredLookBack, into: LookedBack): void {
-  for (const [key, peaks] of workloads) into.workloads.peaks.set(key, peaks);
-  for (const [key, lastHour, templates] of hours)
-    into.workloads.hours.set(key, { lastHour, templates: templates.map(restoreTemplate) });
-  for (const [day, ofPools] of pools) into.pools.set(day, ofPools);
+export function restoreLookBack(stored: StoredLookBack, { workloads, pools }: LookedBack): void {
+  for (const [key, { cluster, peaks, templates }] of stored.rows)
+    workloads.rows.set(key, { cluster, peaks: restoreAll(peaks), templates: templates.map(restoreTemplate) });
+  for (const [key, own] of stored.cursors) workloads.cursors.set(key, own);
+  for (const [day, ofPools] of stored.poolDays) pools.days.set(day, ofPools);
+  for (const day of stored.poolCursors) pools.cursors.add(day);
 }
 
 type StoredRow = z.output<typeof storedRow>;
 type StoredTemplate = z.output<typeof storedTemplate>;
 
+function store({ block, lastHour }: HourRow): StoredRow {
+  return [lastHour, Buffer.from(block.slots.buffer).toString('base64')];
+}
+
+function restore([lastHour, text]: StoredRow): HourRow {
+  const slots = new Float32Array(new Uint8Array(Buffer.from(text, 'base64')).buffer);
+  return { block: { slots, hoursKept: slots.length }, start: 0, lastHour };
+}
+
+const storeAll = (rows: ReadonlyMap<string, HourRow>): [string, StoredRow][] =>
+  Array.from(rows, ([name, row]) => [name, store(row)]);
+
+const restoreAll = (rows: readonly [string, StoredRow][]): Map<string, HourRow> =>
+  new Map(rows.map(([name, row]) => [name, restore(row)]));
+
 function storeTemplate({ podPeaks, containerPeaks, columns, ...rest }: EarlierTemplate): StoredTemplate {
-  const store = ({ block, lastHour }: HourRow): StoredRow => [
-    lastHour,
-    Buffer.from(block.slots.buffer).toString('base64'),
-  ];
-  const storeAll = (rows: ReadonlyMap<string, HourRow>): [string, StoredRow][] =>
-    Array.from(rows, ([name, row]) => [name, store(row)]);
   return {
     ...rest,
     podPeaks: podPeaks && store(podPeaks),
@@ -81,12 +93,6 @@ function storeTemplate({ podPeaks, containerPeaks, columns, ...rest }: EarlierTe
 }
 
 function restoreTemplate({ podPeaks, containerPeaks, columns, ...rest }: StoredTemplate): EarlierTemplate {
-  function restore([lastHour, text]: StoredRow): HourRow {
-    const slots = new Float32Array(new Uint8Array(Buffer.from(text, 'base64')).buffer);
-    return { block: { slots, hoursKept: slots.length }, start: 0, lastHour };
-  }
-  const restoreAll = (rows: readonly [string, StoredRow][]): Map<string, HourRow> =>
-    new Map(rows.map(([name, row]) => [name, restore(row)]));
   return {
     ...rest,
     writes: 0,

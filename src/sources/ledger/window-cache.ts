@@ -48,6 +48,7 @@ import { type CacheMark, WindowFileError, type WindowOrigin } from './window-for
 interface CacheSettings extends Backend {
   readonly file: string;
   readonly windowMs: number;
+  readonly lookBackMs: number;
   readonly dialect: string;
   /** It is filled from the file, and saved to it. */
   readonly lookedBack: LookedBack;
@@ -93,6 +94,7 @@ export function createWindowCache(settings: CacheSettings): WindowCache {
       packageFile.version,
       scope,
       windowMs,
+      settings.lookBackMs,
       dialect,
       [...renames],
       question.usage.metric,

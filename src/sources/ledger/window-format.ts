@@ -29,7 +29,8 @@ const cacheMarkSchema = z.object({
   /** The digests of complete hours, from `firstHour` on. */
   firstHour: count,
   digests: z.array(z.string()),
-  lookBack: lookBackSchema.optional(),
+  /** Other versions store it differently. Their fingerprint differs too, so their cache is replaced. */
+  lookBack: lookBackSchema.optional().catch(undefined),
 });
 /** Marks a window file as the cache of commands. The service's file has no mark. See window-cache.ts. */
 export type CacheMark = z.output<typeof cacheMarkSchema>;

@@ -15,18 +15,12 @@ import {
   overRange,
   quoteRegex,
 } from '../../base/prometheus/promql.ts';
+import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { nodeIdentity } from '../../rank/inputs/audit/renamed-clusters.ts';
 import { askDownsampled, askInPeriods, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { acrossClusters, narrow, type QueryScope, series } from '../../rank/inputs/queries/scope.ts';
 import { type SlotRange, slotMs, weeksIn } from '../../rank/inputs/queries/slots.ts';
-
-/** A name that another cluster has now, but that had this cluster's nodes before it got its own name. */
-export interface LeftName {
-  /** Undefined if the question doesn't tell clusters apart. */
-  readonly cluster: string | undefined;
-  readonly name: string;
-  readonly untilMs: number;
-}
+import type { LeftName } from '../../rank/ledger/looked-back.ts';
 
 export interface EarlierNames {
   readonly ended: readonly string[];
@@ -35,18 +29,25 @@ export interface EarlierNames {
   readonly scope: QueryScope;
 }
 
+/** What earlier questions have found, and the store may have lost since. */
+interface KnownNames {
+  readonly clusters: ReadonlySet<string | undefined>;
+  /** It is updated. */
+  readonly left: Map<string, LeftName>;
+}
+
 /** A cluster's series may pause this long before they get a new name. Managed stores refuse a longer range. */
 const longestPause = '7d';
 
 /**
  * Returns undefined if there are none. Without a label for clusters, all series count as those of one cluster anyway.
- * @param current the clusters that have nodes now, within the question's scope.
+ * @param question has the clusters that have nodes now, within its scope.
  * @throws PrometheusError
  */
 export async function findEarlierNames(
-  question: Question,
+  question: Question & { readonly clusters: readonly (string | undefined)[] },
   slots: SlotRange,
-  current: readonly (string | undefined)[],
+  known: KnownNames,
 ): Promise<EarlierNames | undefined> {
   const { labels, matchers } = question.scope;
   const selector = openSelector({ clusterLabel: labels.ksm.cluster, prometheusSelector: matchers });
@@ -65,7 +66,7 @@ export async function findEarlierNames(
 
   const isKnown = !isNarrowed && labels.ksm.cluster !== undefined;
   const living = isKnown
-    ? current.map((name = '') => name)
+    ? question.clusters.map((name = '') => name)
     : [...(await ask(timeOf(nodes()), question.timeMs)).keys()];
   const unselected = living.filter((name) => !selectsName(matchers, label, name));
   const weeks = await Promise.all(
@@ -110,8 +111,16 @@ export async function findEarlierNames(
     );
   }
 
-  const ended = [...firstMs.keys()].filter((name) => !living.includes(name)).sort(compareText);
-  const left = (await Promise.all(living.map(namesLeftBy))).flat();
+  const ended = [...new Set([...firstMs.keys(), ...known.clusters])]
+    .flatMap((name) => (name === undefined || living.includes(name) ? [] : name))
+    .sort(compareText);
+  for (const one of (await Promise.all(living.map(namesLeftBy))).flat()) {
+    const key = joinKey(one.cluster, one.name);
+    if (one.untilMs > (known.left.get(key)?.untilMs ?? 0)) known.left.set(key, one);
+  }
+  for (const [key, { name, untilMs }] of known.left)
+    if (untilMs < (slots.first - 1) * slotMs || !living.includes(name)) known.left.delete(key);
+  const left = [...known.left.values()];
   const names = [...new Set([...ended, ...left.map(({ name }) => name)])];
   return names.length === 0 ? undefined : { ended, left, scope: narrow(scope, [oneOf(label, names)]) };
 }

@@ -5,7 +5,6 @@ import { compareText } from '../../base/foundation/text.ts';
 import { hourAt } from '../../base/foundation/time.ts';
 import { labelMatcher, oneOf, quoteRegex } from '../../base/prometheus/promql.ts';
 import { limitAtKill } from '../../explain/sizing/counted-hours.ts';
-import { hoursPerSlot } from '../../explain/sizing/named-past.ts';
 import { comesInRuns } from '../../explain/sizing/time-over.ts';
 import type { OtherCluster } from '../../plan/review/idle-clusters.ts';
 import { podNamesOf } from '../../rank/cluster/names/pod-names.ts';
@@ -14,7 +13,7 @@ import { askCurrentClusters, askStoreClusters } from '../../rank/inputs/audit/st
 import { containerRequests } from '../../rank/inputs/catalogue/core-inputs.ts';
 import type { Backend, Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { acrossClusters, narrow } from '../../rank/inputs/queries/scope.ts';
-import { slotAt } from '../../rank/inputs/queries/slots.ts';
+import { hoursPerSlot, slotAt } from '../../rank/inputs/queries/slots.ts';
 import { podUsageSources } from '../../rank/inputs/queries/usage-sources.ts';
 import {
   askNamedPeaks,

@@ -140,7 +140,6 @@ async function summaryAt(
     ledger,
     timeMs,
     firstHour: zero + first,
-    clusters: [undefined],
     podsOf: () => [pod],
   };
   let verdict = (await judgePasts([summary], () => ({ ...found, templates: undefined }), question)).get(

@@ -331,6 +331,8 @@ describe('a cluster with five weeks', () => {
           earlierPeak: expect.stringContaining('2000Mi'),
         }),
       );
+      const named = JSON.parse((await service.get('/api/v1/workloads?workload=invoices')).body).workloads;
+      expect(named[0].dailyPeaks).toEqual(rowOf(review, 'billing/invoices')?.dailyPeaks);
     } finally {
       await service.stop();
     }

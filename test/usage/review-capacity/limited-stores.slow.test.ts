@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { dayMs, hourMs, mi } from '../../../demo/cluster/units.ts';
+import { formatDate } from '../../../src/base/foundation/time.ts';
 import { longestRangeMs } from '../../../src/base/prometheus/store-limits.ts';
 import { sendJson, startWireServer } from '../../base/prometheus/wire-server.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
@@ -103,19 +104,71 @@ test('the cache asks again for the days of pools that had no series', async () =
   expect(await advice(url, cache)).toEqual(withPeaks);
 });
 
-test('a second review asks only for nodes on the days that the store lacks', async () => {
+test('a second review asks again only for the days that the store lacks', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-short-'));
   const cache = `--window.cache=${folder.path}/cache`;
-  const asked: string[] = [];
+  const endsMs: number[] = [];
   const url = await through(({ form, endMs }) => {
-    if (endMs < ago(23) && form.has('query')) asked.push(form.get('query') ?? '');
+    if (endMs < ago(9) && form.has('query')) endsMs.push(endMs);
     return undefined;
   });
   await advice(url, cache);
-  asked.length = 0;
+  endsMs.length = 0;
   expect(await advice(url, cache)).toEqual(withPeaks);
-  expect(asked.length).toBeGreaterThan(0);
-  expect(asked.filter((query) => !query.includes('kube_node_info'))).toEqual([]);
+  expect(endsMs.length).toBeGreaterThan(0);
+  expect(endsMs.filter((endMs) => endMs > ago(22))).toEqual([]);
+});
+
+test('the cache of a shorter look-back hides nothing from a longer one', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-shorter-'));
+  const cache = `--window.cache=${folder.path}/cache`;
+  expect(await advice(prometheus.url, cache, '--review.look-back=8d')).toEqual(withoutPeaks);
+  expect(await advice(prometheus.url, cache)).toEqual(withPeaks);
+});
+
+test('the cache asks again for the days that one cluster of a fleet lacked', async () => {
+  const fleet = [
+    ...storeOf({ labels: { cluster: 'test' }, pods: pods.slice(1, 2), nodes, nodeGi: 16, from: 22 }),
+    ...cluster(22, 12).map((one) => ({ ...one, labels: { ...one.labels, block: 'imported' } })),
+    ...cluster(12),
+  ].map((one) => ({ ...one, labels: { ...one.labels, store: 'fleet' } }));
+  const store = await startPrometheusWith(fleet, { blockDays: 80 });
+  onTestFinished(() => store.stop());
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'evictrank-backfill-'));
+  let isImported = false;
+  const url = await through(({ form }) => {
+    const query = form.get('query');
+    if (query && !isImported) form.set('query', query.replaceAll('store="fleet"', '$&,block=""'));
+    return undefined;
+  }, store.url);
+  const flags = [`--window.cache=${folder.path}/cache`, '--prometheus.selector=store="fleet"'];
+  expect(await advice(url, ...flags)).toEqual(withoutPeaks);
+  isImported = true;
+  expect(await advice(url, ...flags)).toEqual(withPeaks);
+});
+
+test('a review claims only the days that it has read, and lists each of them', async () => {
+  const store = await startPrometheusWith([...cluster(22, 15), ...cluster(11)], { blockDays: 80 });
+  onTestFinished(() => store.stop());
+  const [peakDay, gapDay] = [formatDate(ago(19) + hourMs), formatDate(ago(13))];
+  const skip = `--review.exception={workload: shop/web, skip: [${peakDay}], reason: test}`;
+  const { workloads }: ReviewJson = JSON.parse(await run(store.url, 'review', '-o', 'json', skip));
+  const [ledger, web] = ['ledger', 'web'].map((name) => workloads.find(({ workload }) => workload === name));
+  expect(ledger?.lookBack?.days).toBe(19);
+  expect(ledger?.dailyPeaks?.map(({ date }) => date)).toEqual(
+    Array.from({ length: 36 }, (_, i) => formatDate(ago(35 - i))),
+  );
+  const read = { date: peakDay, oomKills: 0, isRead: true };
+  expect(ledger?.dailyPeaks).toContainEqual({ ...read, peakBytes: mi(3400), isSkipped: false });
+  expect(web?.dailyPeaks).toContainEqual({ ...read, peakBytes: mi(500), isSkipped: true });
+  expect(web?.dailyPeaks).toContainEqual({
+    ...read,
+    date: gapDay,
+    peakBytes: null,
+    isRead: false,
+    isSkipped: false,
+  });
+  expect(await run(store.url, 'review')).toContain('Lower requests cover up to 19 days');
 });
 
 test('no hour is lost if the store moves the steps of a range', async () => {

@@ -107,6 +107,8 @@ const pods = [
   ...releases('shop/reports', [40, 500]),
   ...runs('shop/reports', [30, 20, 10, 2], 6144, 5000),
   ...runs('jobs/weekly', [29.5, 22.5, 15.5, 8.5, 1.5], 8192, 2600),
+  ...runs('jobs/holiday', [29.5, 22.5, 8.5, 1.5], 8192, 2600),
+  ...runs('jobs/young', [15.5, 8.5, 1.5], 8192, 2600),
   ...runs('jobs/monthly', [10], 2048, 4700),
   ...releases(
     'kills/fixed',
@@ -247,8 +249,15 @@ test('one answer skips all days that stand out, and gives the amount that the qu
   );
 });
 
-test('five weekly runs prove a lower request', () => {
-  expect(rowOf('jobs/weekly', 'CronJob')?.recommendedRequestBytes).toBe(mi(3072));
+test('four weekly runs prove a lower request', () => {
+  const [weekly, holiday, young] = ['weekly', 'holiday', 'young'].map((name) =>
+    rowOf(`jobs/${name}`, 'CronJob'),
+  );
+  expect([weekly, holiday].map((row) => row?.recommendedRequestBytes)).toEqual([mi(3072), mi(3072)]);
+  expect(young?.changeBytes ?? 0).toBe(0);
+  expect(young?.findings.map(({ remedy }) => remedy)).toContain(
+    'do not lower its request until it has run on 4 days',
+  );
 });
 
 test("a monthly job's last run is named, and so is its excess", async () => {

@@ -1,6 +1,6 @@
 /** Reads what `review --output json` or `yaml` wrote, in any release. */
 import { z } from 'zod';
-import { FileError } from '../../../base/foundation/file-limits.ts';
+import { FileError, fileLimits } from '../../../base/foundation/file-limits.ts';
 import { readText } from '../../../base/foundation/files.ts';
 import { parseDocuments } from '../../../base/foundation/parse-documents.ts';
 import { formatMoment } from '../../../base/foundation/time.ts';
@@ -52,9 +52,16 @@ type Review = Omit<z.infer<typeof review>, 'workloads'> & {
 
 const remedy = 'pass the output of evictrank review --output json';
 
+/** These lists are most of a large review, and no comparison needs them, so they don't count toward the parsers' limits. */
+function withoutDailyPeaks(text: string): string {
+  return text
+    .replace(/"dailyPeaks": ?\[[^\]]*\]/g, '"dailyPeaks": null')
+    .replace(/^( +)dailyPeaks:\n(?:\1[ -] .*\n)+/gm, '');
+}
+
 /** @throws FileError */
 export async function readEarlierReview(file: string, nowMs: number): Promise<EarlierReview> {
-  const documents = parseDocuments(await readText(file), file);
+  const documents = parseDocuments(withoutDailyPeaks(await readText(file, fileLimits.snapshotBytes)), file);
   if (documents.length > 1)
     throw new FileError(`has ${documents.length} documents instead of one`, { file, remedy });
   const head = parsePart(review, documents[0], [], file);

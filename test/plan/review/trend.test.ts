@@ -7,6 +7,7 @@ import { choiceOf } from '../../../src/show/cli/review/choice.ts';
 import { reviewDocument } from '../../../src/show/cli/review/document.ts';
 import { readEarlierReview } from '../../../src/show/cli/review/earlier-review.ts';
 import { trendLines, trendOf } from '../../../src/show/report/trend.ts';
+import { yamlText } from '../../../src/show/report/yaml-text.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { mi, settings } from './sample-review.ts';
@@ -85,6 +86,25 @@ describe.each([
     },
   );
 });
+
+test.each([
+  ['JSON', (document: unknown) => JSON.stringify(document, undefined, 2), 12_000],
+  ['YAML', yamlText, 400],
+])(
+  'the daily peaks of a large review in %s are not too much to compare with',
+  async (_format, text, length) => {
+    const day = { date: '1969-12-31', peakBytes: 1, oomKills: 0, isRead: true, isSkipped: false };
+    const document = documentOf();
+    const workloads = Array.from({ length }, (_, i) => ({
+      namespace: 'shop',
+      workloadKind: 'Deployment',
+      workload: `w${i}`,
+      dailyPeaks: Array.from({ length: 36 }, () => ({ ...day })),
+      ...{ replicas: 1, requestBytes: 1, peakBytes: 1, recommendedRequestBytes: 1 },
+    }));
+    expect((await read(text({ ...document, workloads }))).workloads).toHaveLength(length);
+  },
+);
 
 test('a review of a namespace shows what is new in it', async () => {
   expect(trendOf(now, await read(documentOf({ namespace: ['shop'] })))).toMatchObject({

@@ -87,7 +87,10 @@ function startService() {
       past.flatMap((block) => (hides(name, block) ? `${name}${block}` : [])),
     );
     const { workloads, poolDays } = (await service.at(Math.round(day * 24 * 60))).snapshot;
-    return { workloads, poolDays, hasDay: (cluster: string, at: number) => !hidden.includes(`${cluster}${Math.floor(at)}`),
+    return {
+      workloads,
+      poolDays,
+      hasDay: (cluster: string, at: number) => !hidden.includes(`${cluster}${Math.floor(at)}`),
     };
   };
 }

@@ -412,6 +412,8 @@ describe("what a workload's own samples don't show", () => {
   });
 
   test('the answer names the kill', async () => {
+    const days = rowOf(review, 'crm/killed')?.dailyPeaks?.filter(({ oomKills }) => oomKills > 0);
+    expect(days).toMatchObject([{ date: expect.stringMatching(dateOf(12)), oomKills: 1 }]);
     expect(await run('unsampled', 'crm/killed')).toMatch(
       new RegExp(`up to 2048Mi in an OOM kill on ${dateOf(12)}`),
     );

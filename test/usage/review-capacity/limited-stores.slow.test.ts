@@ -158,16 +158,13 @@ test('a review claims only the days that it has read, and lists each of them', a
   expect(ledger?.dailyPeaks?.map(({ date }) => date)).toEqual(
     Array.from({ length: 36 }, (_, i) => formatDate(ago(35 - i))),
   );
-  const read = { date: peakDay, oomKills: 0, isRead: true };
-  expect(ledger?.dailyPeaks).toContainEqual({ ...read, peakBytes: mi(3400), isSkipped: false });
-  expect(web?.dailyPeaks).toContainEqual({ ...read, peakBytes: mi(500), isSkipped: true });
-  expect(web?.dailyPeaks).toContainEqual({
-    ...read,
-    date: gapDay,
-    peakBytes: null,
-    isRead: false,
-    isSkipped: false,
-  });
+  const dayOf = (row: typeof web, wanted: string) => {
+    const { date: _, peakBytes, ...rest } = row?.dailyPeaks?.find(({ date }) => date === wanted) ?? {};
+    return { peak: peakBytes && Math.round(peakBytes / mi(1)), ...rest };
+  };
+  expect(dayOf(ledger, peakDay)).toEqual({ peak: 3400, oomKills: 0, isRead: true, isSkipped: false });
+  expect(dayOf(web, peakDay)).toEqual({ peak: 500, oomKills: 0, isRead: true, isSkipped: true });
+  expect(dayOf(web, gapDay)).toEqual({ peak: null, oomKills: 0, isRead: false, isSkipped: false });
   expect(await run(store.url, 'review')).toContain('Lower requests cover up to 19 days');
 });
 

@@ -86,7 +86,7 @@ function factsOf(file: string) {
 it.each([
   { release: '98e3c84', url: 'http://127.0.0.1:39090', wantRows: 1115 },
   { release: 'a609495', url: 'http://127.0.0.1:19090', wantRows: 1119 },
-  { release: '6e83b94', url: 'http://127.0.0.1:32090', wantRows: 560 },
+  { release: '6e83b94', url: 'http://127.0.0.1:29200', wantRows: 557 },
 ])(
   'opens the window of $release with every fact and peak, also after saving it again',
   async ({ release, url, wantRows }) => {

@@ -7,7 +7,6 @@ import { discardFrom, type HourRow } from './hour-rows.ts';
 import { understateTotals } from './hour-states.ts';
 import { countOldKillsByHour, keyOfKilled, killKey, killsOf, recordKills } from './kills.ts';
 import {
-  earlierHours,
   firstHourOf,
   type Ledger,
   lastCompleteHour,
@@ -110,9 +109,7 @@ function forgetTemplates(ledger: Ledger, { first, maxSpareEntries }: Retention):
   const unused = [...ledger.templates].filter(([, template]) => !used.has(template));
   let kept = 0;
   for (const [key, template] of unused.sort(([, a], [, b]) => b.lastHour - a.lastHour)) {
-    const isNeeded = isOneOff(template)
-      ? template.lastHour >= first && kept++ < maxSpareEntries
-      : template.lastHour >= first - earlierHours;
+    const isNeeded = template.lastHour >= first && (!isOneOff(template) || kept++ < maxSpareEntries);
     if (isNeeded) continue;
     ledger.templates.delete(key);
     for (const row of rowsOf(template)) ledger.rows.release(row);

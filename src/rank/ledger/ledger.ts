@@ -205,9 +205,6 @@ export function lastCompleteHour(sampledUntilMs: number): number {
   return hourAt(sampledUntilMs - lateMs) - 1;
 }
 
-/** How many hours before the window are searched for the revision that a release was rolled back to. */
-export const earlierHours = 72;
-
 export const serviceKinds = ['ReplicaSet', 'ReplicationController', 'StatefulSet', 'DaemonSet'];
 
 /** Whether its pods are meant to keep running. Others may do all their work in a short run. */

@@ -33,8 +33,8 @@ export interface ReaderState {
 }
 
 /**
- * The coverage that is reported once the first read has all hours. The remaining share stands for kill causes, leaks and
- * revisions, which must also be read before an amount is recommended.
+ * The coverage that is reported once the first read has all hours. The remaining share stands for kill causes and leaks,
+ * which must also be read before an amount is recommended.
  */
 const shareOfHours = 0.8;
 

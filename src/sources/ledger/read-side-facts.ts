@@ -6,12 +6,7 @@ import { factIds, isUnchecked } from '../../rank/inputs/facts/catalogue.ts';
 import { askMemoryAutoscalers } from '../../rank/inputs/ledger/sizing-inputs.ts';
 import { askFacts } from '../../rank/inputs/signs/ask-facts.ts';
 import { collectLastingOwners } from '../../rank/inputs/workloads/owner-inputs.ts';
-import { forget } from '../../rank/ledger/forget.ts';
-import { earlierHours, windowAt } from '../../rank/ledger/ledger.ts';
-import type { RunPart } from './lane.ts';
-import { readEarlierSpecs } from './read-usage.ts';
-import { type LedgerReading, type ReadTarget, usageQuestion } from './reading.ts';
-import { minHours } from './selection.ts';
+import type { LedgerReading } from './reading.ts';
 
 export async function readLastingOwners(reading: LedgerReading, timeMs: number): Promise<void> {
   reading.facts.stillExists = existenceLookup(await collectLastingOwners({ ...reading, timeMs }));
@@ -31,20 +26,4 @@ export async function readSettings(reading: LedgerReading, timeMs: number): Prom
     isUnchecked(collected.unchecked, 'horizontal_autoscalers') || !targets.every(isFullyKnown);
   const listed = isIncomplete ? await scope.list?.('horizontalpodautoscalers') : undefined;
   facts.scalingOf = scalingLookup(targets, keys, listed?.objects);
-}
-
-export async function readRevisions(
-  reading: LedgerReading,
-  target: ReadTarget,
-  runPart: RunPart,
-): Promise<void> {
-  const { ledger, subject, isLongLived, change } = reading;
-  if (subject === 'running') return;
-  const { first } = windowAt(ledger, target.evaluatedAtMs);
-  const question = usageQuestion(reading, target, { first: first - earlierHours, last: first - 1 });
-  for (const part of target.selection.partsFor(minHours)) {
-    if (!part.isOnlyPeaks) await runPart(() => readEarlierSpecs(question, part));
-  }
-  // Only the templates of these pods are needed.
-  if (isLongLived) await change(() => forget(ledger, question.timeMs, question.running));
 }

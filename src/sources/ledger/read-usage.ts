@@ -18,7 +18,6 @@ import { askPodPeaks, askSlicePeaks } from '../../rank/inputs/ledger/peak-inputs
 import { runningInstants } from '../../rank/inputs/ledger/running-instants.ts';
 import {
   askLoweredSpecs,
-  askSomeSpecs,
   askSpecs,
   narrowToPods,
   type SpecShortcuts,
@@ -209,16 +208,6 @@ export async function askSpecsOfPart(
       specs.filter(({ labels }) => labels.spec_part === 'pod'),
     );
   return { keys: scope.labels.ksm, hours, specs, lowered };
-}
-
-/**
- * Reads which revisions ran before the window.
- * @throws PrometheusError
- */
-export async function readEarlierSpecs(question: HoursQuestion & LedgerAccess, part: Part): Promise<void> {
-  const { scope, hours } = question;
-  const specs = await askSomeSpecs({ ...question, scope: scopeOfPart(scope, 'ksm', part) });
-  await addSpecs(question, { keys: scope.labels.ksm, hours, specs });
 }
 
 async function addSpecs(question: HoursQuestion & LedgerAccess, answers: SpecAnswers): Promise<void> {

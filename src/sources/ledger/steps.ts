@@ -12,7 +12,7 @@ import { readFailedRuns } from './read-failed-runs.ts';
 import { markRead, readUsageHours } from './read-hours.ts';
 import { examineKills, readKillHours, readNewKills, unexaminedKills } from './read-kills.ts';
 import { readLeaks } from './read-leaks.ts';
-import { readLastingOwners, readRevisions, readSettings } from './read-side-facts.ts';
+import { readLastingOwners, readSettings } from './read-side-facts.ts';
 import { allOrFirstError } from './read-usage.ts';
 import {
   completeHours,
@@ -163,13 +163,6 @@ export const ledgerTasks = {
         const hours = { first: last - ledger.rows.hoursKept + 2, last };
         facts.leaks = await readLeaks(ledger, { ...reading, timeMs: target.evaluatedAtMs, hours });
       }),
-  },
-  revisions: {
-    what: 'earlier revisions',
-    followsHours: true,
-    cost: 'A release from before the window may count although it was rolled back.',
-    steps: (reading, target, timer) =>
-      timer.isDue(target.evaluatedAtMs) ? [(runPart) => readRevisions(reading, target, runPart)] : [],
   },
   ...checkTasks,
 } as const satisfies Partial<Record<TaskName, LedgerTask>>;

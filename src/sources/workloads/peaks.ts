@@ -123,8 +123,8 @@ async function readHistory(
   snapshot: Snapshot,
   { refresh, ...settings }: Reading,
 ): Promise<ReadHistory> {
-  const { usage, revisions, lastingOwners } = ledgerTasks;
-  const tasks = { usage, revisions, lastingOwners };
+  const { usage, lastingOwners } = ledgerTasks;
+  const tasks = { usage, lastingOwners };
   const ledger = createLedgerReader({ ...settings, subject: { prefixes }, tasks, isOnlyForRatios: true });
   await ledger.advance(refresh);
   return ledger.read(refresh.evaluatedAtMs, (history) => ({

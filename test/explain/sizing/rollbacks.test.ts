@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { earlierRevisionsAt, findRolledBack } from '../../../src/explain/sizing/rollbacks.ts';
+import { findRolledBack } from '../../../src/explain/sizing/rollbacks.ts';
 
 /** One word for each hour, with a letter for each revision that ran in it. The last is the present. */
 function revisionsOf(text: string, line = '') {
@@ -30,13 +30,4 @@ test.each([
 
 test('an image is not rolled back because another container kept its own', () => {
   expect(findRolledBack([...revisionsOf('p p p p', 'proxy'), ...revisionsOf('a b c c', 'app')])).toEqual([]);
-});
-
-test.each([
-  [0, ['a']],
-  [1, ['a', 'b']],
-  [3, []],
-])('the peak of hour %i is from the earlier revisions %j', (hour, names) => {
-  const revisions = [...revisionsOf('p p p p p', 'proxy'), ...revisionsOf('a ab b bc c', 'app')];
-  expect(earlierRevisionsAt(revisions, hour, 4)).toEqual(names);
 });

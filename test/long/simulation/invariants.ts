@@ -30,7 +30,6 @@ import {
   lastingContainers,
   limitAt,
   nodeUsageAt,
-  type Pod,
   podsOf,
   requestAt,
   runningAt,
@@ -321,9 +320,7 @@ export const invariants: Invariants = {
     );
     return [
       ...service.problems.filter(({ raisesAlert }) => raisesAlert).map(({ text }) => text),
-      ...settled.flatMap(({ name, revisions }) => {
-        // The hours of a release that was rolled back don't count, so too few may be left.
-        const hasRollback = new Set(revisions).size < revisions.length;
+      ...settled.flatMap(({ name }) => {
         const row = service.workloads.find(({ workload }) => workload === name);
         // Half a day proves no lower request, but it is enough for a higher one.
         const awaitsDay =
@@ -332,9 +329,7 @@ export const invariants: Invariants = {
           /lower request needs 24 hours/.test(row?.noRecommendation ?? '');
         return [
           unless(
-            Boolean(row?.recommendedRequestBytes) ||
-              awaitsDay ||
-              (hasRollback && /hours of data|too briefly/.test(row?.noRecommendation ?? '')),
+            Boolean(row?.recommendedRequestBytes) || awaitsDay,
             `${name} gets no recommendation: ${row?.noRecommendation}`,
           ),
         ];
@@ -370,15 +365,11 @@ function isStillThere({ nowMs }: Observation, { pods }: Workload): (container: C
   return ({ id }) => current.some((one) => one.id === id);
 }
 
-/** The highest usage of the chosen containers of one pod. Sizing leaves out a release that was rolled back. */
+/** The highest usage of the chosen containers of one pod. */
 function storedPeak(seen: Observation, workload: Workload, isChosen: (container: Container) => boolean) {
   const started = workload.pods.filter(({ fromMs }) => fromMs <= seen.nowMs);
-  const current = started.at(-1)?.revision;
-  const isRolledBack = ({ revision, fromMs }: Pod): boolean =>
-    revision !== current &&
-    started.some((later) => later.fromMs > fromMs && later.revision.number < revision.number);
   let peak = { bytes: 0, atMs: 0 };
-  for (const pod of started.filter((one) => !isRolledBack(one))) {
+  for (const pod of started) {
     const containers = lastingContainers(pod).filter(isStillThere(seen, workload)).filter(isChosen);
     const run = { ...runOf(pod), fromMs: Math.max(pod.fromMs, windowStartMs(seen)) };
     for (const { atMs, arrivalMs, isOk } of seen.store.scrapesOf(usageTargetOf(pod))) {

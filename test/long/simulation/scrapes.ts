@@ -13,7 +13,7 @@ export interface Scrape {
   readonly previous: Scrape | undefined;
 }
 
-/** A real store reaches further back than the window, and evictrank looks there for earlier revisions. */
+/** A real store reaches further back than the window. */
 const earlierHours = 24;
 
 /** Every minute from an hour before the service starts. Earlier ones are sparser, because writing them takes time. */

@@ -19,8 +19,6 @@ export interface Size {
 
 export interface EventKind {
   readonly name: string;
-  /** True if every amount must cover `high`. */
-  readonly isNeed: boolean;
   /** Its length in the table, and the range of lengths that the properties try. */
   readonly hours: number;
   readonly lengths: readonly [number, number];
@@ -39,26 +37,23 @@ const grown = ({ usual, high }: Size, share: number) => usual + (high - usual) *
 export const eventKinds: readonly EventKind[] = [
   {
     name: 'a leak that is fixed',
-    isNeed: false,
     hours: 20 * 24,
     lengths: [48, 900],
     usageAt: (hour, from, size) => (during(from, size) ? grown(size, ((hour - from) % 24) / 23) : size.usual),
   },
   {
     name: 'a slow leak of one pod',
-    isNeed: false,
     hours: 9 * 24,
     lengths: [72, 400],
     hasLongPods: true,
     usageAt: (hour, from, size) =>
       during(from, size) ? grown(size, (hour - from) / size.hours) : size.usual,
   },
-  { name: 'a rollback', isNeed: false, hours: 3, lengths: [1, 20], releases: 'rollback', usageAt: level },
-  { name: 'a heavy release', isNeed: false, hours: 48, lengths: [3, 300], usageAt: level },
-  { name: 'a lighter release', isNeed: false, hours: 2000, lengths: [1500, 2000], usageAt: level },
+  { name: 'a rollback', hours: 3, lengths: [1, 20], releases: 'rollback', usageAt: level },
+  { name: 'a heavy release', hours: 48, lengths: [3, 300], usageAt: level },
+  { name: 'a lighter release', hours: 2000, lengths: [1500, 2000], usageAt: level },
   {
     name: 'a month end',
-    isNeed: true,
     hours: 6,
     lengths: [1, 72],
     releases: 'none',
@@ -66,7 +61,6 @@ export const eventKinds: readonly EventKind[] = [
   },
   {
     name: 'a heap that stays high',
-    isNeed: true,
     hours: 110,
     lengths: [3, 160],
     releases: 'at its end',
@@ -74,7 +68,6 @@ export const eventKinds: readonly EventKind[] = [
   },
   {
     name: 'a batch after a restart',
-    isNeed: true,
     hours: 17,
     lengths: [12, 17],
     releases: 'restart',
@@ -82,7 +75,6 @@ export const eventKinds: readonly EventKind[] = [
   },
   {
     name: 'a month end before a leak',
-    isNeed: true,
     hours: 150,
     lengths: [120, 200],
     releases: 'none',
@@ -93,7 +85,6 @@ export const eventKinds: readonly EventKind[] = [
   },
   {
     name: 'growth that releases cut short',
-    isNeed: true,
     hours: 14 * 24,
     lengths: [240, 400],
     hasLongPods: true,
@@ -101,7 +92,6 @@ export const eventKinds: readonly EventKind[] = [
   },
   {
     name: 'a kill between two samples',
-    isNeed: true,
     hours: 5,
     lengths: [3, 15],
     releases: 'at its end',
@@ -135,11 +125,8 @@ export function releasesOf(story: Story, patches: ReadonlyMap<number, number>, n
     restart: [-hours, 0],
     both: [-hours, 0],
   }[kind.releases ?? 'both'];
-  const isKept = (hour: number) => {
-    if (kind.hasLongPods || kind.releases === 'rollback') return hour < -hours || hour > 0;
-    // Load that starts with a release can't be told from it.
-    return !kind.isNeed || hour < -hours - 3 || hour > -hours;
-  };
+  const hasOwnPods = kind.hasLongPods || kind.releases === 'rollback';
+  const isKept = (hour: number) => !hasOwnPods || hour < -hours || hour > 0;
   const withLeak = kind.name.includes('before a leak') ? [-96, 0] : [];
   const starts = [...new Set([...scheduled.filter(isKept), ...ofEvent, ...withLeak, ...patches.keys()])]
     .filter((hour) => hour < now)

@@ -1,5 +1,7 @@
 /** What no advice may do while an event ages. */
 
+import { withMargin } from '../../../src/explain/sizing/margin.ts';
+import { mi } from '../review/sample-review.ts';
 import { firstRequest, type Story } from './events.ts';
 import { adviceByDay } from './month-advice.ts';
 
@@ -33,8 +35,10 @@ export async function faultsOf(story: Story, followed: readonly number[]): Promi
       isSteady &&
         hasStart(day) &&
         rises(ignored, day, marginDrift) &&
+        // While the event is in the window, its peak may get any margin.
+        (day > 7 || mi(ignored[i] ?? 0) > withMargin(mi(high), 'auto')) &&
         `day ${day} takes a cut away: ${changesIn(ignored)}`,
-      kind.isNeed && hasPeak(day) && isTooLow && `day ${day} advises ${amount} or ${ignored[i]}`,
+      hasPeak(day) && isTooLow && `day ${day} advises ${amount} or ${ignored[i]}`,
     ].filter((fault) => fault !== false);
   });
 }

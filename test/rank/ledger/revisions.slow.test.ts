@@ -135,7 +135,7 @@ test.each(
     ['renamed', 0, 0, 0.8, 800],
     ['swapped', 0, 0, 0.8, 440],
     ['both', 0, 0, 2850 / 3500, 450],
-    ['back', 1, 1, 2, 800],
+    ['back', 1, 1, 2, 3000],
     ['canary', 1, 0, 2, 800],
     ['cron', 0.5, 0.5, 2, 800],
     ['store', 0, 0, 0.8, 400],
@@ -177,8 +177,8 @@ test('a removed container is left out of every workload, however small it was', 
   expect(crowd.map((name) => readings.command?.workload(name)?.peakBytes)).toEqual(crowd.map(() => mi(400)));
 });
 
-test('a release that was rolled back is found, however long the name of its workload is', () => {
-  expect(readings.command?.workload(long)?.peakBytes).toBe(mi(300));
+test('a release that was rolled back counts, however long the name of its workload is', () => {
+  expect(readings.command?.workload(long)?.peakBytes).toBe(mi(3000));
 });
 
 test('a workload without pods has the containers of its last pod', () => {

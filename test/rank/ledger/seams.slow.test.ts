@@ -73,7 +73,7 @@ test('containers are sized by their peaks in pods that were replaced', async () 
   expect(containers.map((one) => inMi(one.recommendedRequestBytes))).toEqual([1860, 128]);
 });
 
-test('a rollback drops the usage and the kills of its release, and only those', async () => {
+test('a rollback is named, and the usage and the kills of its release still count', async () => {
   const tight = { request: mi(512), limit: mi(512), usage: mi(400), restarts: killed(20, 15, 12) };
   const calm = { request: mi(500), usage: mi(400) };
   const heavy = { request: mi(500), usage: mi(2000) };
@@ -100,13 +100,13 @@ test('a rollback drops the usage and the kills of its release, and only those', 
   const rows = await Promise.all(['stuck', 'listed', 'db'].map(review));
   expect(rows.map((row) => [inMi(row?.peakBytes), row?.oomKills, row?.rolledBack])).toEqual([
     [400, 3, ['stuck-b2']],
-    [400, 0, ['listed-b2']],
-    [450, 0, ['db:2']],
+    [2000, 0, ['listed-b2']],
+    [2000, 0, ['db:2']],
   ]);
-  expect(rows.slice(0, 2).map((row) => inMi(row?.recommendedRequestBytes))).toEqual([1024, 464]);
+  expect(rows.slice(0, 2).map((row) => inMi(row?.recommendedRequestBytes))).toEqual([1024, 2432]);
 });
 
-test('a release stays rolled back while it leaves the window', async () => {
+test('a release that was rolled back counts until it leaves the window', async () => {
   const [calm, heavy] = [400, 2000].map((usage) => ({ request: mi(500), usage: mi(usage) }));
   const { command } = await world([
     deployed('api-a1-x', [99, 16], { ...calm }),
@@ -114,7 +114,9 @@ test('a release stays rolled back while it leaves the window', async () => {
     deployed('api-a1-y', [10], { ...calm }),
   ]);
   const { workloads } = JSON.parse(await command('review', '-A', '--window.duration=12h', '--output=json'));
-  expect(workloads).toMatchObject([{ rolledBack: ['api-b2'] }]);
+  expect(workloads).toMatchObject([
+    { peakBytes: expect.toSatisfy((bytes) => inMi(bytes) === 2000), peakRevisions: ['api-b2'] },
+  ]);
 });
 
 test('the kills of a removed container are excused, but not those of the container next to it', async () => {

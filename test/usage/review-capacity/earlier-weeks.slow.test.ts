@@ -421,7 +421,9 @@ describe("what a workload's own samples don't show", () => {
 });
 
 test('a cut after a fixed leak still names a busier cluster', async () => {
-  const text = await run('leak', 'review --cluster=us');
+  const skip = `${formatDate(ago(8))}/${formatDate(ago(3))}`;
+  const answer = JSON.stringify({ workload: 'shop/api', cluster: 'us', skip: [skip], reason: 'fixed' });
+  const text = await run('leak', `review --cluster=us --review.exception=${answer}`);
   expect(text).toContain('4096Mi → 576Mi');
   expect(text).toContain('not for a manifest shared with eu');
 });

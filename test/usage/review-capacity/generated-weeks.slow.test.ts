@@ -212,7 +212,12 @@ beforeAll(async () => {
   const period = { startMs: ago(oldestHours), endMs: nowMs, usageStepMs: 4 * minuteMs };
   prometheus = await startPrometheusWith([...seriesOf(cluster, period)].map(withGap));
   review = await runReview(cluster, prometheus.url);
-  const text = await reviewOutput(cluster, prometheus.url, ['--patch', '--limits', '--include-small']);
+  const text = await reviewOutput(cluster, prometheus.url, [
+    '--patch',
+    '--limits',
+    '--include-small',
+    '--include-large',
+  ]);
   const documents = parseAllDocuments(text).flatMap((one) => one.toJS() ?? []);
   patches = new Map(documents.map(({ metadata, spec }) => [metadata.name, spec.template.spec.containers]));
 });
@@ -230,8 +235,9 @@ test.each(fitting)('$kind, $event: the recommendation covers the need', (week) =
 });
 
 test.each(fitting.filter((week) => !isKilled(week)))('$kind, $event: it adds only a margin', (week) => {
-  const need = week.need + week.proxyNeed;
-  const swing = week.need * (1 - week.calm / 100);
+  const highest = week.event === 'rolled back' ? Math.round(week.need * 2.5) : week.need;
+  const need = highest + week.proxyNeed;
+  const swing = highest - (week.need * week.calm) / 100;
   const { peakBytes, recommendedRequestBytes } = rowOf(week) ?? {};
   expect(peakBytes).toBeLessThan(mi(need + 1));
   expect(recommendedRequestBytes).toBeLessThan(mi(need + 1.25 * (need * 0.1 + 18 + swing)));

@@ -187,18 +187,12 @@ beforeAll(async () => {
 afterAll(() => prometheus?.stop());
 
 test.each([
-  ['a leak that was fixed three days ago', 'shop/fixed3', 576],
-  ['a leak that has nearly left the window', 'shop/fixed6', 576],
-  ['a leak before the window', 'shop/fixed10', 576],
-  ['a leak after its cut was made', 'shop/followed', 576],
-  ['a rollback before the window', 'shop/undone', 576],
-  ['a level that a release ended', 'shop/lighter', 576],
   ['a heap that load raised', 'shop/heap', 3776],
   ['a month end before a fixed leak', 'shop/ledger', 3776],
   ['load that goes on growing after a release', 'shop/sale', 3776],
   ['load that rises with a release', 'shop/surge', 3776],
-  ['growth whose calm before it has left the window', 'shop/edge', 3776],
-  ['growth that returns each week', 'shop/weekdays', 3776],
+  ['growth whose calm before it has left the window', 'shop/edge', 3904],
+  ['growth that returns each week', 'shop/weekdays', 3904],
   ['a setting that was on for two days', 'shop/mode', 3776],
   ['kills at the start that only a higher limit ended', 'kills/start', 2944],
   ['the peak of a CronJob with the same name', 'shop/reports', 576],
@@ -208,9 +202,27 @@ test.each([
   expect(rowOf(id)?.recommendedRequestBytes).toBe(mi(want));
 });
 
-test('a level from the start of the window stays in the ratio after a release has ended it', () => {
-  expect(Number(rowOf('shop/dropped')?.peakBytes) / mi(5000)).toBeCloseTo(1);
-  expect(rowOf('shop/dropped')?.recommendedRequestBytes).toBe(mi(576));
+test.each([
+  ['a leak that was fixed three days ago', 'shop/fixed3', 3, 2500],
+  ['a leak that has nearly left the window', 'shop/fixed6', 6.5, 2500],
+  ['a leak before the window', 'shop/fixed10', 10, 2500],
+  ['a rollback before the window', 'shop/undone', 11.875, 3700],
+  ['a level that a release ended', 'shop/lighter', 21, 3000],
+  ['a level from the start of the window', 'shop/dropped', 4, 5000],
+])('%s counts until its owner skips it', async (_what, id, days, peak) => {
+  expect(rowOf(id)?.recommendedRequestBytes).toBeGreaterThan(mi(peak));
+  const skip = [`${formatDate(ago(36))}/${formatDate(ago(days))}`];
+  const answer = JSON.stringify({ workload: id, skip, reason: 'fixed' });
+  const answered = rowOf(
+    id,
+    'Deployment',
+    JSON.parse(await run(`review ${id} -o json --review.exception=${answer}`)),
+  );
+  expect(answered).toMatchObject({ recommendedRequestBytes: mi(576), peakBytes: rowOf(id)?.peakBytes });
+});
+
+test('a leak that ended before its cut was made raises nothing without its owner', () => {
+  expect(rowOf('shop/followed')).toMatchObject({ status: 'needs_decision', plannedChangeBytes: 0 });
 });
 
 test('a Rollout covers the Deployment next to which it ran for days', () => {

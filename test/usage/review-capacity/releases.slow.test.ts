@@ -72,11 +72,18 @@ describe('earlier releases', () => {
   const rowOf = (name: string) => review.workloads.find(({ workload }) => workload === name);
 
   test.each([
-    ['one that was rolled back raises nothing, nor do its kills', 'undone', 400, 464, [], ['undone-b2']],
-    ['a kill of the current one still doubles the margin', 'twice', 400, 832, [], ['twice-b2']],
-    ['pods next to an aborted canary count', 'canary', 700, 1024, [], ['canary-b2']],
+    [
+      'one that was rolled back counts, and so do its kills',
+      'undone',
+      2000,
+      2944,
+      ['undone-b2'],
+      ['undone-b2'],
+    ],
+    ['a kill of the current one counts too', 'twice', 2000, 2944, ['twice-b2'], ['twice-b2']],
+    ['an aborted canary counts', 'canary', 2000, 2432, [], ['canary-b2']],
     ['one that was replaced counts, and is named', 'daily', 900, 1280, ['daily-b2'], []],
-    ['those of a StatefulSet are told apart by their images', 'db', 400, 464, [], ['db:2']],
+    ['those of a StatefulSet are told apart by their images', 'db', 2000, 2432, ['db:2'], ['db:2']],
   ])('%s', (_what, name, peakMi, requestMi, peakRevisions, rolledBack) => {
     const row = rowOf(name);
     expect({ ...row, peakMi: Math.floor((row?.peakBytes ?? 0) / mi(1)) }).toMatchObject({
@@ -90,7 +97,7 @@ describe('earlier releases', () => {
   test('are named in the patch', async () => {
     const patches = await reviewOutput(cluster, prometheus.url, ['--patch']);
     expect(patches).toContain('# the peak is from an earlier revision: daily-b2\n');
-    expect(patches).toContain('# not counted, because it was rolled back: undone-b2\n');
+    expect(patches).toContain('# rolled back: undone-b2\n');
   });
 });
 

@@ -93,7 +93,7 @@ test.each([
   ['other pods of the owner are a role of their own', 'clicks:taskmanager', 6500],
   ['a removed container is not inherited', 'store', 300],
   ['a renamed container keeps its history', 'renamed', 1000],
-  ['a fixed leak does not count', 'sync', 400],
+  ['a fixed leak counts', 'sync', 3990],
   ['a DeploymentConfig keeps its history', 'billing', 1500],
   ['a StatefulSet that is scaled to zero is reviewed', 'cms', 1100],
 ])('%s', (_what, name, peak) => {
@@ -104,8 +104,13 @@ test('hours with a removed container are not over the request of today', () => {
   expect(rowOf('store')?.timeOverRequestRatio).toBe(0);
 });
 
-test('the kills of a fixed leak neither raise nor lower the request', () => {
-  expect(rowOf('sync')).toMatchObject({ oomKills: 3, recommendedRequestBytes: mi(900), findings: [] });
+test('after a fixed leak, the raise for its kills waits for its owner', () => {
+  expect(rowOf('sync')).toMatchObject({
+    oomKills: 3,
+    recommendedRequestBytes: mi(5120),
+    status: 'needs_decision',
+    plannedRequestBytes: null,
+  });
 });
 
 test('growing page cache is no leak', () => {

@@ -94,6 +94,12 @@ function hangs(pod: PodSpec, startMs: number): PodSpec {
   return { ...pod, deletedMs: startMs + dayMs };
 }
 
+/** The kubelet gives a deleted pod the phase of its exit code, so a hung run that exits with 0 is Succeeded for a moment. */
+function exitsWhenReplaced(pod: PodSpec, startMs: number): PodSpec {
+  add('kube_job_status_succeeded', { job_name: pod.owner?.name ?? '' }, startMs, 60, () => 0);
+  return ended(pod, startMs + 40 * minuteMs, 'Completed');
+}
+
 function service(name: string, restartEveryMs: number, reason: 'Error' | 'Completed' = 'Error'): PodSpec {
   const restarts = Array.from({ length: Math.floor((4 * dayMs) / restartEveryMs) }, (_, i) => ({
     atMs: nowMs - 4 * dayMs + (i + 0.5) * restartEveryMs,
@@ -121,6 +127,7 @@ const pods = [
   ...job('deadline', vanishes('kube_job_failed', { condition: 'true' })),
   ...job('unseen', vanishes()),
   ...job('replaced', hangs),
+  ...job('exits-when-replaced', exitsWhenReplaced),
   ...job('succeeded-once', (pod, startMs, day) =>
     day === 6 ? ended(pod, startMs + 40 * minuteMs, 'Completed') : hangs(pod, startMs),
   ),
@@ -164,6 +171,7 @@ test.each([
   ['deadline', abstentions.few_successes],
   ['unseen', abstentions.few_successes],
   ['replaced', abstentions.few_successes],
+  ['exits-when-replaced', abstentions.few_successes],
   ['succeeded-once', abstentions.few_successes],
   ['succeeded-last', abstentions.few_successes],
   ['pod-deleted', 768],

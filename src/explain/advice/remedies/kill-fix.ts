@@ -61,7 +61,8 @@ export function killFix(
   const isOfRarePeak = summary?.rarePeak && !summary.killedContainers?.some(({ name }) => name === container);
   const runaway = isOfRarePeak ? runawayStep(summary) : undefined;
   if (question && runaway) return [...questionFacts(question), runaway].map(noteSentence).join(' ');
-  if (question && (isOfRarePeak || (question.largeRaise && cause === 'node'))) return questionText(question);
+  if (question && (isOfRarePeak || (question.largeRaise && (summary?.earlierNeed || cause === 'node'))))
+    return questionText(question);
   if (cause === 'node') return nodeFix(summary);
   if (wantedLimitBytes !== undefined)
     return `Make room on ${node ?? 'its node'}, so that the resize to ${formatMebibytes(wantedLimitBytes)} is applied.`;

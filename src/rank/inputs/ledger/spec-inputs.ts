@@ -362,36 +362,3 @@ export function askLoweredSpecs(question: Question): Promise<readonly Sample[]> 
     return askSamples('pod_specs', parts.join(' or '), question);
   });
 }
-
-/**
- * Like `askSpecs`, but only at every twelfth hour and the last one, which reads almost no samples.
- * @throws PrometheusError
- */
-export async function askSomeSpecs({ client, scope, hours }: HoursQuestion): Promise<HourlySeries[]> {
-  const stepHours = 12;
-  const atStep = (hour: number): number => Math.floor(hour / stepHours) * stepHours * hourMs;
-  const ask = (startMs: number, endMs: number, stepMs: number): ReturnType<typeof client.range> =>
-    client.range({
-      id: 'pod_specs',
-      query: specQuery(scope),
-      startMs,
-      endMs,
-      stepMs,
-      allowsDownsampled: true,
-    });
-  const lastMs = hours.last * hourMs;
-  // A query frontend aligns the start to the step, so the last hour needs its own query.
-  const answers = await Promise.all([
-    ask(atStep(hours.first), atStep(hours.last - 1), stepHours * hourMs),
-    ask(lastMs, lastMs, hourMs),
-  ]);
-  const bySeries = Map.groupBy(
-    answers.flatMap(({ rows }) => rows),
-    ({ labels }) => JSON.stringify(labels),
-  );
-  return [...bySeries.values()].map((parts) => ({
-    labels: parts[0]?.labels ?? {},
-    hours: parts.flatMap(({ timesMs }) => timesMs.map((timeMs) => Math.round(timeMs / hourMs))),
-    values: parts.flatMap(({ values }) => values),
-  }));
-}

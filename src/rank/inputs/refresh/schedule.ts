@@ -141,7 +141,6 @@ export const schedule = {
     trigger: 'an hour was read',
     retry: 'back_off',
   },
-  revisions: { reads: 'Revisions from before the window', intervalMs: Infinity, retry: 'back_off' },
 } as const satisfies Record<string, ScheduledTask>;
 
 /** The interval of an extra. */

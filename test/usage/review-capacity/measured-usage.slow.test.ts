@@ -156,7 +156,7 @@ test("a sidecar's kill raises only the sidecar", async () => {
 
 test("a lower limit covers a replaced pod's high-water mark, unless its days are skipped", async () => {
   const patch = await run('review -n infra --patch --limits');
-  expect(patch).toContain('it once held 900Mi');
+  expect(patch).toContain('it once held 900 MiB');
   expect(patch).not.toContain('memory:');
   const skip = [`${formatDate(ago(12))}/${formatDate(ago(8))}`];
   const answer = `--review.exception=${JSON.stringify({ workload: 'infra/provisioner', skip, reason: 'import' })}`;

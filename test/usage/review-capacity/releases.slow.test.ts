@@ -81,7 +81,7 @@ describe('earlier releases', () => {
       ['undone-b2'],
     ],
     ['a kill of the current one counts too', 'twice', 2000, 2944, ['twice-b2'], ['twice-b2']],
-    ['an aborted canary counts', 'canary', 2000, 2432, [], ['canary-b2']],
+    ['an aborted canary counts', 'canary', 2000, 2432, ['canary-b2'], ['canary-b2']],
     ['one that was replaced counts, and is named', 'daily', 900, 1280, ['daily-b2'], []],
     ['those of a StatefulSet are told apart by their images', 'db', 2000, 2432, ['db:2'], ['db:2']],
   ])('%s', (_what, name, peakMi, requestMi, peakRevisions, rolledBack) => {

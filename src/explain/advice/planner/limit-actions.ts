@@ -83,7 +83,7 @@ function higherLimit(found: FoundPod, snapshot: Snapshot, known?: KnownSpec): re
   const { ranked } = found;
   const { summary, replicas } = workloadOfPod(ranked, snapshot);
   const { entry } = plannedRaise(found, snapshot) ?? {};
-  if (summary === undefined || (entry && holdsRaiseBack(entry))) return [];
+  if (summary === undefined || summary.earlierNeed || (entry && holdsRaiseBack(entry))) return [];
   if (entry?.killFix) {
     const { requestBytes } = entry.killFix;
     if (known === undefined) return askReview(ranked.pod, requestBytes, snapshot);

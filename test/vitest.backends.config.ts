@@ -14,6 +14,7 @@ export default defineConfig({
     include: [
       ...testFilesOf('fast').filter((file) => programsOf([file]).length > 0),
       ...testFilesOf('slow').filter((file) => slowSubjects.test(file)),
+      'test/usage/review-capacity/{limited-stores,real-mimir}.slow.test.ts',
     ],
     globalSetup: ['test/support/newer-servers.ts'],
     reporters: ['default', './scripts/skipped-reporter.mjs'],

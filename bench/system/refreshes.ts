@@ -6,7 +6,8 @@ import packageFile from '../../package.json' with { type: 'json' };
 import { loadConfig } from '../../src/base/config/options.ts';
 import { silentLogger } from '../../src/base/foundation/logger.ts';
 import type { Answer, PrometheusClient, QueryObserver } from '../../src/base/prometheus/client.ts';
-import { createPrometheusClient, type HttpPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import { clientFactory, type HttpPrometheusClient } from '../../src/base/prometheus/http-client.ts';
+import type { Purpose } from '../../src/base/prometheus/query-limiter.ts';
 import type { ServedSnapshot } from '../../src/explain/dangers/alert-state.ts';
 import { inputCatalogue } from '../../src/rank/inputs/catalogue/catalogue.ts';
 import { containerRequests } from '../../src/rank/inputs/catalogue/core-inputs.ts';
@@ -120,8 +121,9 @@ export async function measureService(
   };
   const traffic = { ...noTraffic };
   const clients: HttpPrometheusClient[] = [];
-  function createClient(): PrometheusClient {
-    const client = createPrometheusClient(config, { observer: { queryDone } });
+  const connect = clientFactory(config, { observer: { queryDone } });
+  function createClient(purpose: Purpose): PrometheusClient {
+    const client = connect(purpose);
     clients.push(client);
     return counting(client, traffic);
   }

@@ -1,8 +1,9 @@
 import { NotFoundError, UsageError } from '../base/foundation/errors.ts';
-import { type Clock, formatMoment } from '../base/foundation/time.ts';
+import { type Clock, dayMs, formatMoment, hourMs } from '../base/foundation/time.ts';
 import { canceledBy } from '../base/prometheus/cancellation.ts';
 import type { PrometheusClient } from '../base/prometheus/client.ts';
 import { groupBy, labelMatcher } from '../base/prometheus/promql.ts';
+import { rangeUntil } from '../base/prometheus/range-until.ts';
 import { clustersOf, joinKey } from '../rank/cluster/names/keys.ts';
 import { problem } from '../rank/cluster/problems/problem.ts';
 import { askSamples, type Backend } from '../rank/inputs/queries/ask-in-parts.ts';
@@ -15,8 +16,8 @@ import type { ScrapedCluster } from './scraped-cluster.ts';
 import { createSharedQuestions } from './shared-questions.ts';
 import { UnusableInputsError } from './unusable-inputs.ts';
 
-/** How far back to search for the oldest data. */
-const longestRange = '60d';
+/** How far back to search for the oldest data. It takes a range query, because Amazon refuses instant ones over 32 days. */
+const searchedMs = 60 * dayMs;
 
 /**
  * The cluster, or one of its nodes, at a past time.
@@ -47,12 +48,16 @@ export async function readPastCluster(
     if (!(error instanceof UnusableInputsError)) throw error;
     const matchers = node === undefined ? [] : [labelMatcher(scope.labels.ksm.node, '=', node)];
     const times = `timestamp(${series(scope, 'kube_node_info', ...matchers)})`;
-    const query = `min(min_over_time(${times}[${longestRange}:1h]) or min_over_time(${times}[1h:1m]))`;
-    const [oldest] = await askSamples('oldest_data', query, { ...parts, timeMs: nowMs });
-    if (oldest === undefined) throw error;
+    const steps = { startMs: nowMs - searchedMs, endMs: nowMs, stepMs: hourMs };
+    const [hourly, recent] = await Promise.all([
+      rangeUntil(parts.client, { id: 'oldest_data', query: `min(${times})`, ...steps }),
+      askSamples('oldest_data', `min(min_over_time(${times}[1h:1m]))`, { ...parts, timeMs: nowMs }),
+    ]);
+    const oldest = Math.min(hourly[0]?.values[0] ?? Infinity, recent[0]?.value ?? Infinity);
+    if (oldest === Infinity) throw error;
     const whose = node === undefined ? '' : ` of node ${node}`;
     throw new NotFoundError(
-      `Prometheus has no data${whose} at ${formatMoment(atMs)}; the oldest data is from ${formatMoment(oldest.value * 1000)}`,
+      `Prometheus has no data${whose} at ${formatMoment(atMs)}; the oldest data is from ${formatMoment(oldest * 1000)}`,
     );
   }
 }

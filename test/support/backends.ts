@@ -1,5 +1,6 @@
 import type { WrittenSeries } from '../../demo/remote-write.ts';
 import type { Config } from '../../src/base/config/options.ts';
+import { hasMimir, startMimirWith } from './mimir.ts';
 import { majorVersion, startPrometheusWith } from './prometheus.ts';
 import { hasThanos, startThanosWith } from './thanos.ts';
 import { startVictoriaMetricsWith } from './victoriametrics.ts';
@@ -27,6 +28,11 @@ export const backends: Readonly<Record<string, (series: Iterable<WrittenSeries>)
   ...(hasThanos && {
     async thanos(series: Iterable<WrittenSeries>): Promise<Store> {
       return { ...(await startThanosWith(series)), dialect: 'thanos', rangesAreClosed: false };
+    },
+  }),
+  ...(hasMimir && {
+    async mimir(series: Iterable<WrittenSeries>): Promise<Store> {
+      return { ...(await startMimirWith(series)), dialect: 'mimir', rangesAreClosed: false };
     },
   }),
 };

@@ -1,3 +1,5 @@
+import { readdir, rename } from 'node:fs/promises';
+import { join } from 'node:path';
 import { obtainPrometheus, type PrometheusProgram } from '../../demo/prometheus-binary.ts';
 import {
   type PrometheusServer,
@@ -33,6 +35,21 @@ export async function startPrometheusWith(
     throw error;
   }
   return { ...server, query: (expression, timeMs) => queryInstant(server.url, expression, timeMs) };
+}
+
+/** Writes the series as one block of Prometheus into a folder, and returns the block's name. */
+export async function writeBlock(series: Iterable<WrittenSeries>, folder: string): Promise<string> {
+  const source = await startPrometheusWith(series, { blockDays: 80, flags: ['--web.enable-admin-api'] });
+  try {
+    const answer = await fetch(`${source.url}/api/v1/admin/tsdb/snapshot`, { method: 'POST' });
+    const { data } = (await answer.json()) as { data: { name: string } };
+    const snapshot = join(source.folder, 'data/snapshots', data.name);
+    const [block = ''] = await readdir(snapshot);
+    await rename(join(snapshot, block), join(folder, block));
+    return block;
+  } finally {
+    await source.stop();
+  }
 }
 
 /** Runs an instant query over plain HTTP. Rejects if it fails. */

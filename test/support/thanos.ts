@@ -1,12 +1,12 @@
 // cspell:ignore objstore
-import { mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { vi } from 'vitest';
 import { type ChildServer, startChildServer } from '../../demo/child-server.ts';
 import { findFreePort } from '../../demo/loopback.ts';
 import type { WrittenSeries } from '../../demo/remote-write.ts';
-import { startPrometheusWith } from './prometheus.ts';
+import { startPrometheusWith, writeBlock } from './prometheus.ts';
 import { findProgram } from './test-programs.ts';
 
 /** Path of Thanos, if the machine has it. It is in neither Debian nor conda-forge, and `go install` refuses it. */
@@ -75,16 +75,7 @@ export async function startDownsampledThanos(
   const externalLabels = { [replicaLabel]: 'a' };
   const bucketFlag = `--objstore.config=${JSON.stringify({ type: 'FILESYSTEM', config: { directory: bucket } })}`;
 
-  const source = keep(await startPrometheusWith(older, { blockDays: 80, flags: ['--web.enable-admin-api'] }));
-  const answer = await fetch(`${source.url}/api/v1/admin/tsdb/snapshot`, { method: 'POST' });
-  const snapshot = join(
-    source.folder,
-    'data/snapshots',
-    ((await answer.json()) as { data: { name: string } }).data.name,
-  );
-  const [raw = ''] = await readdir(snapshot);
-  await rename(join(snapshot, raw), join(bucket, raw));
-  await source.stop();
+  const raw = await writeBlock(older, bucket);
   const metaFile = join(bucket, raw, 'meta.json');
   const thanos = { labels: externalLabels, downsample: { resolution: 0 }, source: 'sidecar' };
   await writeFile(metaFile, JSON.stringify({ ...JSON.parse(await readFile(metaFile, 'utf8')), thanos }));

@@ -4,7 +4,7 @@ import { loginCombinations, loginFlag, loginNames, loginOptions, usesLogin } fro
 import { flagOption, textOption } from './option-kinds.ts';
 import { proxyCombinations, proxyOptions } from './proxy-settings.ts';
 import * as schema from './schemas.ts';
-import { tenantHeaderName } from './tenant.ts';
+import { tenantHeaderNames } from './tenant.ts';
 
 /** Where the backend is, and how it is queried. */
 export const prometheusOptions = {
@@ -43,7 +43,7 @@ export const prometheusOptions = {
     value: 'N',
     default: 'auto',
     schema: schema.concurrency,
-    help: 'Maximum concurrent queries. Lower it for a small backend. auto is 4, except for a command in a cluster of up to 5,000 pods: it sends 16 to 32, and up to 8 of them may read more than 3 hours. With auto, a command sends fewer once the backend refuses some.',
+    help: 'Maximum concurrent queries of a command or of the service. auto is 16 for the service, and 4 to 32 for a command, depending on the size of the cluster. A backend that refuses queries as busy gets fewer for a while.',
   }),
   prometheusMaxBodyBytes: option({
     flag: 'prometheus.max-body-bytes',
@@ -81,7 +81,7 @@ export const prometheusOptions = {
     value: 'ID',
     default: '',
     schema: schema.optionalHeaderValue,
-    help: 'Tenant, sent as X-Scope-OrgID with the dialect mimir and as THANOS-TENANT with thanos. For VictoriaMetrics, the tenant is part of the URL.',
+    help: 'Tenant of Mimir, Cortex or Thanos, sent as X-Scope-OrgID and THANOS-TENANT. For VictoriaMetrics, the tenant is part of the URL.',
   }),
   prometheusCaFile: textOption({
     flag: 'prometheus.ca-file',
@@ -161,15 +161,15 @@ export const prometheusCombinations: readonly Combination<typeof prometheusOptio
       'only one of --prometheus.username, --prometheus.bearer-token-file and an Authorization header can be used',
   },
   {
-    isBroken: (c) => c.prometheusTenant !== undefined && tenantHeaderName(c.prometheusDialect) === undefined,
+    isBroken: (c) => c.prometheusTenant !== undefined && tenantHeaderNames(c.prometheusDialect).length === 0,
     problem:
-      '--prometheus.tenant needs --prometheus.dialect=mimir or thanos. For other backends, put the tenant in the URL or in --prometheus.header',
+      '--prometheus.tenant needs --prometheus.dialect=auto, mimir or thanos. For other backends, put the tenant in the URL or in --prometheus.header',
   },
   {
     isBroken: ({ prometheusHeaders = {}, ...c }) =>
       c.prometheusTenant !== undefined &&
-      Object.keys(prometheusHeaders).some(
-        (name) => name.toLowerCase() === tenantHeaderName(c.prometheusDialect),
+      Object.keys(prometheusHeaders).some((name) =>
+        tenantHeaderNames(c.prometheusDialect).includes(name.toLowerCase()),
       ),
     problem: 'set the tenant with --prometheus.tenant or with --prometheus.header, not both',
   },

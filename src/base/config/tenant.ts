@@ -1,4 +1,10 @@
-const headerByDialect: Readonly<Record<string, string>> = { mimir: 'x-scope-orgid', thanos: 'thanos-tenant' };
+const [ofMimir, ofThanos] = ['x-scope-orgid', 'thanos-tenant'];
+/** Each store ignores the other's header. */
+const headersByDialect: Readonly<Record<string, readonly string[]>> = {
+  auto: [ofMimir, ofThanos],
+  mimir: [ofMimir],
+  thanos: [ofThanos],
+};
 
 interface TenantSettings {
   readonly prometheusDialect: string;
@@ -6,21 +12,22 @@ interface TenantSettings {
   readonly prometheusHeaders: Readonly<Record<string, string>>;
 }
 
-/** The header that names the tenant, in lowercase; undefined if the backend has none. */
-export function tenantHeaderName(dialect: string | undefined): string | undefined {
-  return headerByDialect[dialect ?? ''];
+/** The headers that name the tenant, in lowercase. */
+export function tenantHeaderNames(dialect: string | undefined): readonly string[] {
+  return headersByDialect[dialect ?? ''] ?? [];
 }
 
-/** The headers of `--prometheus.header`, and the one that `--prometheus.tenant` stands for. */
+/** The headers of `--prometheus.header`, and those that `--prometheus.tenant` stands for. */
 export function headersWithTenant(settings: TenantSettings): Readonly<Record<string, string>> {
   const { prometheusTenant: tenant, prometheusHeaders: headers } = settings;
-  const name = tenantHeaderName(settings.prometheusDialect);
-  return name === undefined || tenant === undefined ? headers : { ...headers, [name]: tenant };
+  if (tenant === undefined) return headers;
+  const names = tenantHeaderNames(settings.prometheusDialect);
+  return { ...headers, ...Object.fromEntries(names.map((name) => [name, tenant])) };
 }
 
 /** The tenant that is queried, whichever setting names it. */
 export function tenantOf(settings: TenantSettings): string | undefined {
-  const names = Object.values(headerByDialect);
+  const names = tenantHeaderNames('auto');
   return Object.entries(headersWithTenant(settings)).find(([name]) =>
     names.includes(name.toLowerCase()),
   )?.[1];

@@ -39,12 +39,11 @@ export interface InstantQuery {
   readonly isHistory?: boolean;
   /** True if Thanos may answer from its five-minute data; see downsampling.ts. */
   readonly allowsDownsampled?: boolean | undefined;
-  /** True if the caller repeats the query itself after a busy store has refused it. */
-  readonly failsIfBusy?: boolean | undefined;
+  /** True if the query only lists what existed in its ranges, so that the lists of shorter periods add up to its answer. */
+  readonly isList?: boolean;
 }
 
-export interface RangeQuery
-  extends Pick<InstantQuery, 'id' | 'query' | 'signal' | 'allowsDownsampled' | 'failsIfBusy'> {
+export interface RangeQuery extends Pick<InstantQuery, 'id' | 'query' | 'signal' | 'allowsDownsampled'> {
   readonly startMs: number;
   readonly endMs: number;
   readonly stepMs: number;

@@ -7,7 +7,7 @@ import { headersWithTenant } from '../config/tenant.ts';
 import { readOptional } from './credential-files.ts';
 import { proxyFor } from './proxy.ts';
 import { base64, type Redaction, redaction } from './redaction.ts';
-import { concurrencyOf, type PrometheusSettings } from './settings.ts';
+import type { PrometheusSettings } from './settings.ts';
 import type { HeaderValues } from './transport.ts';
 import { type HttpRequest, type HttpResponse, send } from './transport.ts';
 
@@ -38,7 +38,7 @@ const idleTimeoutMs = 30_000;
 
 /** Keeps connections open, and reads credential files for every request, so rotated ones are used immediately. */
 export function createConnection(settings: PrometheusSettings, socketPath?: string): Connection {
-  const options = { keepAlive: true, maxSockets: concurrencyOf(settings), timeout: idleTimeoutMs };
+  const options = { keepAlive: true, timeout: idleTimeoutMs };
   const base = new URL(settings.prometheusUrl);
   let agent = new HttpAgent(options);
   let usedFiles: unknown;

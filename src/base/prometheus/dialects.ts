@@ -5,6 +5,11 @@ import type { PrometheusSettings } from './settings.ts';
 interface Dialect {
   /** Warnings in a successful response that mean that some data is missing. */
   readonly partialWarning: RegExp;
+  /**
+   * True if the store may be Mimir, and the user leaves its sharding to evictrank. Mimir splits a query into 16 shards by default,
+   * which costs more than a small query does. In queries, `Sharding-Control` changes nothing else.
+   */
+  readonly controlsSharding: boolean;
   /** Adds the backend's own parameters to a query and its times. */
   complete(query: QueryParameters, allowsDownsampled?: boolean): QueryParameters;
   /** If the backend rejected a parameter that results don't depend on, omits it from now on and returns true. */
@@ -62,7 +67,12 @@ const backends: Readonly<Record<PrometheusSettings['prometheusDialect'], Backend
 };
 
 const rejection =
-  /\b(?:name|parameter|field|value at):? ["'`]?(stats|timeout|partial_response|max_source_resolution)\b/i;
+  /\b(?:(?:name|param|parameter|field|argument)s?|value at):? \[?["'`]?(stats|timeout|partial_response|max_source_resolution)\b/i;
+
+/** Mimir applies these limits to each shard (`pkg/util/limiter`), so a sharded query may stay within them. */
+export function mayFitInShards({ message }: QueryFailure): boolean {
+  return /err-mimir-max-(series|chunks|chunks-bytes|estimated-[a-z-]+)-per-query/.test(message);
+}
 
 export function createDialect(settings: PrometheusSettings): Dialect {
   const { parameters, partialWarning } = backends[settings.prometheusDialect];
@@ -78,6 +88,9 @@ export function createDialect(settings: PrometheusSettings): Dialect {
   const omitted = new Set(isGoogle ? extensions : []);
   return {
     partialWarning,
+    controlsSharding:
+      ['auto', 'mimir'].includes(settings.prometheusDialect) &&
+      !Object.keys(settings.prometheusHeaders).some((name) => name.toLowerCase() === 'sharding-control'),
     complete(query, allowsDownsampled = false) {
       const all = {
         ...query,

@@ -1,5 +1,5 @@
 import { EvictrankError } from '../foundation/errors.ts';
-import { dayMs, hourMs } from '../foundation/time.ts';
+import { dayMs, parseDurationMs } from '../foundation/time.ts';
 
 /** Kinds of query failures, and what users can do. Callers check the kind, never the message. */
 const remedies = {
@@ -133,7 +133,7 @@ export function isCanceled(error: unknown): error is PrometheusError {
 
 /** Error messages of all backends. The first match wins. If there is none, the status decides. */
 const failureTexts: readonly (readonly [RegExp, FailureKind])[] = [
-  // VictoriaMetrics, with status 503.
+  // VictoriaMetrics, with status 422, or 503 before 1.144.
   [/-denyQueriesOutsideRetention/, 'too_old'],
   // `promql/engine.go` and `web/api/v1/api.go` of Prometheus, which Thanos and Mimir embed.
   [/too many samples|exceeded maximum resolution of/, 'too_large'],
@@ -184,25 +184,22 @@ const kindOfStatus: Readonly<Record<number, FailureKind>> = {
 export function answerFailure(status: number, text: string, waitMs?: number): QueryFailure {
   const kind = failureTexts.find(([pattern]) => pattern.test(text))?.[1] ?? kindOfStatus[status];
   const said = text === '' ? 'without a message' : `"${text}"`;
+  // `dropRejected` knows only some ways to say this.
+  const isOfThanos = kind === 'bad_query' && /partial_response|max_source_resolution/.test(text);
   return new QueryFailure(kind ?? 'backend_failed', `the backend answered ${status} ${said}`, {
+    remedy: isOfThanos ? "set --prometheus.dialect=prometheus, which omits Thanos' parameters" : undefined,
     waitMs,
     limit: timeLimitIn(text),
   });
 }
 
-/** Without a unit, VictoriaMetrics counts months of 31 days. */
-const retentionUnitsMs: Readonly<Record<string, number>> = {
-  h: hourMs,
-  d: dayMs,
-  w: 7 * dayMs,
-  y: 365 * dayMs,
-};
-
 function timeLimitIn(text: string): TimeLimit | undefined {
   // Mimir, Cortex and Thanos Query Frontend share these words.
   if (/query time range exceeds/.test(text)) return { isOfLength: true };
-  const [, amount, unit = ''] = /-retentionPeriod=([\d.]+)([a-zM]?)\b/.exec(text) ?? [];
-  return amount ? { retentionMs: Number(amount) * (retentionUnitsMs[unit] ?? 31 * dayMs) } : undefined;
+  // VictoriaMetrics prints a duration of Go, such as `336h0m0s`. Before 1.144, it repeats its flag, which may count months.
+  const [, amount, unit = '', rest = ''] = /-retentionPeriod=([\d.]+)([a-z]?)(\w*)/.exec(text) ?? [];
+  const unitMs = parseDurationMs(`1${unit}`) ?? 31 * dayMs;
+  return amount ? { retentionMs: Number(amount) * unitMs + (parseDurationMs(rest) ?? 0) } : undefined;
 }
 
 const kindOfCode: readonly (readonly [RegExp, FailureKind])[] = [

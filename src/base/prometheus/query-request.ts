@@ -14,7 +14,10 @@ export function queryRequest(
   settings: PrometheusSettings,
   path: string,
   parameters: QueryParameters,
-  isSmall = false,
+  {
+    isSmall = false,
+    isUnsharded = false,
+  }: { readonly isSmall?: boolean; readonly isUnsharded?: boolean } = {},
 ): HttpRequest {
   const { search } = new URL(settings.prometheusUrl);
   const url = `${urlPrefix(settings)}/api/v1/${path}${search}`;
@@ -24,6 +27,7 @@ export function queryRequest(
     Accept: 'application/json',
     'Cache-Control': 'no-store',
     ...(isSmall && { 'Accept-Encoding': 'identity' }),
+    ...(isUnsharded && { 'Sharding-Control': '0' }),
   };
   if (settings.prometheusHttpMethod === 'POST') {
     return { method: 'POST', url: new URL(url), headers: { ...headers, ...formHeaders }, body: form };

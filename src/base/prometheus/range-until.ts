@@ -33,15 +33,21 @@ export async function rangeUntil(client: PrometheusClient, range: RangeQuery): P
   return joinSeries(past?.rows ?? [], lastPoints ?? []);
 }
 
+/** A frontend may write the labels of two answers in different orders. */
+export const keyOfLabels = ({ labels }: Pick<Series, 'labels'>): string =>
+  JSON.stringify(Object.entries(labels).sort());
+
 /** Adds the newer points to each series. */
 export function joinSeries(older: readonly Series[], newer: readonly Series[]): readonly Series[] {
   if (newer.length === 0) return older;
-  // A frontend may write the labels of the two answers in different orders.
-  const keyOf = ({ labels }: Series): string => JSON.stringify(Object.entries(labels).sort());
-  const all = new Map(older.map((one) => [keyOf(one), one]));
+  const all = new Map(older.map((one) => [keyOfLabels(one), one]));
   for (const one of newer) {
-    const { labels = one.labels, timesMs = [], values = [] } = all.get(keyOf(one)) ?? {};
-    all.set(keyOf(one), { labels, timesMs: timesMs.concat(one.timesMs), values: values.concat(one.values) });
+    const { labels = one.labels, timesMs = [], values = [] } = all.get(keyOfLabels(one)) ?? {};
+    all.set(keyOfLabels(one), {
+      labels,
+      timesMs: timesMs.concat(one.timesMs),
+      values: values.concat(one.values),
+    });
   }
   return [...all.values()];
 }

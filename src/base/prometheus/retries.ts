@@ -6,7 +6,8 @@ interface Retrying {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
   readonly delaysMs: readonly number[];
-  readonly failsIfBusy: boolean | undefined;
+  /** Called when a busy store refuses the request. Returns true if the caller will repeat it. */
+  queuesAgain(): boolean;
   /** Returns false once a query has failed despite backing off, so that later queries don't each wait as long again. */
   mayBackOff(): boolean;
   onRetry(failure: QueryFailure, delayMs: number): void;
@@ -28,7 +29,7 @@ export async function withRetries<Result>(
     } catch (error) {
       // If a retry times out, the error also names the failure that caused the retry.
       const failure = signal.aborted ? endedBy(retrying, retryNote) : requestFailure(error);
-      if (retrying.failsIfBusy && isBusy(failure)) throw failure;
+      if (isBusy(failure) && delaysMs.length > 0 && retrying.queuesAgain()) throw failure;
       if (failure.kind === 'rate_limited' && !retrying.mayBackOff()) throw failure;
       const ownDelayMs = delaysMs[attempt] ?? throttledDelayMs(failure, delaysMs, attempt, deadlineMs);
       if (ownDelayMs === undefined || !isRetryable(failure)) throw failure;

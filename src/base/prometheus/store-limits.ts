@@ -2,10 +2,10 @@
  * Reads all that a store has of a period, although it limits how old or how long a query may be. A store that refuses the days
  * beyond its retention then answers like one that has nothing for them.
  */
-import { formatDuration, minuteMs, parseDurationMs } from '../foundation/time.ts';
+import { formatDuration, hourMs, minuteMs, parseDurationMs } from '../foundation/time.ts';
 import type { Answer, InstantQuery, PrometheusClient, RangeQuery, Sample, Series } from './client.ts';
 import { isTooLong, PrometheusError } from './failures.ts';
-import { joinSeries } from './range-until.ts';
+import { joinSeries, keyOfLabels } from './range-until.ts';
 
 /** VictoriaMetrics reads five minutes more than a query needs, and its retention moves on meanwhile. */
 const marginMs = 10 * minuteMs;
@@ -37,6 +37,7 @@ async function askInstant(client: PrometheusClient, given: InstantQuery): Promis
   try {
     return await client.instant(given);
   } catch (error) {
+    if (given.isList && isTooLong(error)) return askListInHalves(client, given, error);
     const oldestMs = oldestAllowedMs(error);
     if (oldestMs === undefined) throw error;
     if (given.timeMs <= oldestMs) return nothing;
@@ -47,6 +48,20 @@ async function askInstant(client: PrometheusClient, given: InstantQuery): Promis
     );
     return client.instant({ ...given, query });
   }
+}
+
+async function askListInHalves(
+  client: PrometheusClient,
+  given: InstantQuery,
+  refusal: unknown,
+): Promise<Answer<Sample>> {
+  const halfMs = Math.ceil(longestRangeMs(given.query) / 2);
+  if (halfMs < hourMs || new Set(given.query.match(ranges)).size > 1) throw refusal;
+  const query = given.query.replace(ranges, formatDuration(halfMs));
+  const older = await askInstant(client, { ...given, query, timeMs: given.timeMs - halfMs });
+  const newer = await askInstant(client, { ...given, query });
+  const rows = new Map(older.rows.concat(newer.rows).map((row) => [keyOfLabels(row), row]));
+  return { ...newer, rows: [...rows.values()] };
 }
 
 async function askRange(client: PrometheusClient, range: RangeQuery): Promise<Answer<Series>> {

@@ -178,7 +178,7 @@ ${cadvisorMetrics.map((name) => `        - ${name}`).join('\n')}
     place:
       'Set in the ConfigMap ama-metrics-settings-configmap of the namespace kube-system, below cluster-metrics if its schema-version is v2',
     settings: (labels = allowListOf()) => `default-targets-metrics-keep-list: |-
-  kubestate = "kube_pod_status_qos_class|kube_pod_init_container_status_last_terminated_reason|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_statefulset_replicas|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|${allOfObjects}|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric|${constraintMetrics.join('|')}"
+  kubestate = "kube_pod_status_qos_class|kube_pod_init_container_status_last_terminated_reason|kube_pod_container_status_terminated_reason|kube_pod_overhead_memory_bytes|kube_job_owner|kube_cronjob_info|kube_cronjob_status_last_successful_time|kube_statefulset_replicas|kube_deployment_owner|kube_customresource_verticalpodautoscaler_spec_updatepolicy_updatemode|kube_node_spec_unschedulable|kube_node_labels|kube_pod_labels|kube_namespace_labels|kube_node_role|${allOfObjects}|kube_limitrange|kube_resourcequota|kube_horizontalpodautoscaler_info|kube_horizontalpodautoscaler_spec_target_metric|${constraintMetrics.join('|')}"
   kubelet = "kubelet_evictions|kubelet_http_inflight_requests|process_start_time_seconds"
   cadvisor = "${cadvisorMetrics.join('|')}"
 # For pools and teams, also add this option to az aks update --enable-azure-monitor-metrics:

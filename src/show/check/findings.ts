@@ -128,7 +128,7 @@ export async function findMissingJobs(probing: Probing, inputs: CollectedInputs)
     severity: 'problem',
     subject: exporter,
     message: `no series of ${metrics.join(' and ')} found. ${jobs}`,
-    remedy: `let Prometheus scrape ${exporter}, or check --prometheus.selector and the tenant in --prometheus.header`,
+    remedy: `let Prometheus scrape ${exporter}, or check --prometheus.selector and the tenant`,
     missingMetrics: metrics,
   }));
 }

@@ -3,8 +3,7 @@
 import type { Config } from '../../base/config/options.ts';
 import type { Logger } from '../../base/foundation/logger.ts';
 import type { PrometheusClient } from '../../base/prometheus/client.ts';
-import { concurrencyOf } from '../../base/prometheus/settings.ts';
-import { sharedLimit } from '../../base/prometheus/shared-limit.ts';
+import type { Purpose } from '../../base/prometheus/query-limiter.ts';
 import { noAlertState, type ServedSnapshot, withAlertState } from '../../explain/dangers/alert-state.ts';
 import { recentMs } from '../../explain/dangers/danger.ts';
 import type { Deadline } from '../../rank/inputs/refresh/extra-runner.ts';
@@ -19,8 +18,7 @@ import { alertsWithoutExtras, extrasOffUntilMs, type FullHeap, withShortage } fr
 interface LoopParts {
   readonly config: Config;
   readonly logger: Logger;
-  /** Each client has connections of its own, so that no part waits for those of another. */
-  createClient(purpose: 'core' | 'history' | 'extra'): PrometheusClient;
+  createClient(purpose: Purpose): PrometheusClient;
   readonly deadline: Deadline;
   /** This field is set if a full heap ended an earlier thread. */
   readonly fullHeap?: FullHeap | undefined;
@@ -35,17 +33,13 @@ export interface RefreshLoop
   takeEvictedRanks(): string[];
 }
 
-/**
- * All extras together may run this multiple of the configured query concurrency. Prometheus runs 20 queries at once by default.
- * If the extras took all those slots, the core's queries would wait in its queue.
- */
-const extrasFactor = 2;
-
-export function createRefreshLoop(parts: LoopParts): RefreshLoop {
-  const { config, logger, deadline, fullHeap } = parts;
-  const limited = sharedLimit(concurrencyOf(config), extrasFactor * concurrencyOf(config));
-  const createClient: LoopParts['createClient'] = (purpose) =>
-    purpose === 'extra' ? limited(parts.createClient(purpose)) : parts.createClient(purpose);
+export function createRefreshLoop({
+  config,
+  logger,
+  createClient,
+  deadline,
+  fullHeap,
+}: LoopParts): RefreshLoop {
   const { current, followNames, scope, withNewestNames } = createNamedRefresher(config, logger, {
     createClient,
     deadline,

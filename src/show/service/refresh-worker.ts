@@ -104,9 +104,8 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     clock: systemClock,
     version,
     intervalMs: config.refreshIntervalMs,
-    // `readPodDetail` and `past` have their own clients, so that they and the refresh don't wait for each other.
     readPodDetail: createPodDetailReader({
-      client: loop.withNewestNames(createClient()),
+      client: loop.withNewestNames(createClient('request')),
       get scope() {
         return loop.scope();
       },
@@ -117,7 +116,7 @@ async function runWorker(port: MessagePort, { config, version, fullHeap }: Worke
     historyOf,
     shards: config.shards,
     workloadHours,
-    past: createPastReader(loop.withNewestNames(createClient()), pastParts, systemClock),
+    past: createPastReader(loop.withNewestNames(createClient('request')), pastParts, systemClock),
     logger,
   };
   port.on('message', async (question: ApiQuestion | null) => {

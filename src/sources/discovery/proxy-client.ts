@@ -24,7 +24,7 @@ export function createProxyClient(
   { patience, ...options }: ProxyOptions,
 ): HttpPrometheusClient {
   const { dialect } = candidate;
-  const tenant = dialect === config.prometheusDialect ? config.prometheusTenant : undefined;
+  const tenant = [dialect, 'auto'].includes(config.prometheusDialect) ? config.prometheusTenant : undefined;
   // Anyone who may create a Service can make it a candidate. So the settings start from the defaults, and none of the user's
   // credentials or headers are sent.
   const settings: Config = {

@@ -58,7 +58,7 @@ export interface ReaderSettings extends Backend {
   readonly isLongLived?: boolean;
   /** How far reading may be behind a refresh before it counts as late. */
   readonly slackMs?: number;
-  /** The core's queries use this client, so that they don't wait for the connections of the others. */
+  /** The core's queries use this client, so that they don't wait for the others. */
   readonly coreClient?: PrometheusClient | undefined;
   /** While it is true, only what the core needs is read. */
   isCoreOnly?(): boolean;

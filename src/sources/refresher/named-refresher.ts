@@ -26,9 +26,7 @@ export interface NamedRefresher {
   withNewestNames(client: PrometheusClient): PrometheusClient;
 }
 
-interface Reading extends Pick<BackgroundReading, 'deadline' | 'extrasOffUntilMs'> {
-  createClient(purpose: 'core' | 'history' | 'extra'): PrometheusClient;
-}
+type Reading = Pick<BackgroundReading, 'createClient' | 'deadline' | 'extrasOffUntilMs'>;
 
 interface Running {
   readonly refresher: Refresher;

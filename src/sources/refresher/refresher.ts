@@ -6,6 +6,7 @@ import { serviceAccountConnection } from '../../base/kubernetes/api.ts';
 import { createPodSpecWatch } from '../../base/kubernetes/pod-spec-watch.ts';
 import type { PodSpecs } from '../../base/kubernetes/pod-specs.ts';
 import type { PrometheusClient } from '../../base/prometheus/client.ts';
+import type { Purpose } from '../../base/prometheus/query-limiter.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import { extraProblems } from '../../rank/cluster/problems/extra-problems.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
@@ -60,8 +61,7 @@ const podPageMs = 30_000;
 
 /** How the history and the extras are read next to the refreshes. */
 export interface BackgroundReading {
-  /** Each client has connections of its own, so that no part waits for those of another. */
-  createClient(purpose: 'history' | 'extra'): PrometheusClient;
+  createClient(purpose: Purpose): PrometheusClient;
   readonly deadline: Deadline;
   /** Earlier refreshes have only the core, as with `--extras.disable`. */
   readonly extrasOffUntilMs?: number;
@@ -90,7 +90,7 @@ export function createRefresher(
     background ?? {};
   const ledger = createLedgerReader({
     client: createClient('history'),
-    coreClient: createClient('history'),
+    coreClient: createClient('peaks'),
     scope: backend.scope,
     windowMs,
     exceptions: config.reviewExceptions,

@@ -11,7 +11,7 @@ import { controllerOf, ownerIn } from '../../rank/cluster/workloads/owner.ts';
 import { prefixOf } from '../../rank/cluster/workloads/pod-prefixes.ts';
 import { namePrefixOf, possibleFamilyOf } from '../../rank/cluster/workloads/run-family.ts';
 import { ownerKeyText, workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
-import { askByName, askDownsampled, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
+import { askByName, askList, type Question } from '../../rank/inputs/queries/ask-in-parts.ts';
 import { narrow } from '../../rank/inputs/queries/scope.ts';
 import {
   askPodCreators,
@@ -59,7 +59,7 @@ export async function readRunPrefixes({ namespace, running, ...given }: RunQuest
   // An owner can also number its Jobs, or name them after a date.
   const jobOwners = await askByName([...otherJobs], (some) => {
     const query = ownerQuery(narrow(scope, [oneOf('job_name', some)]), 'job_name', range);
-    return askDownsampled('owner_history', query, question);
+    return askList('owner_history', query, question);
   });
   const ofJobOwners = jobOwners.flatMap((sample) => {
     const { [keys.namespace]: namespace = '', job_name: name = '' } = sample.labels;

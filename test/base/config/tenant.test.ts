@@ -16,8 +16,12 @@ it.each([
   expect(headersWithTenant(load({ 'prometheus.dialect': dialect }))).toEqual({ [header]: 'a' });
 });
 
+it('names the tenant for both without a dialect', () => {
+  expect(headersWithTenant(load({}))).toEqual({ 'x-scope-orgid': 'a', 'thanos-tenant': 'a' });
+});
+
 it.each([
-  [{}, /needs --prometheus.dialect/],
+  [{ 'prometheus.dialect': 'victoriametrics' }, /needs --prometheus.dialect/],
   [{ 'prometheus.dialect': 'mimir', 'prometheus.header': ['X-Scope-OrgID: b'] }, /not both/],
   [{ 'prometheus.dialect': 'mimir', 'prometheus.tenant': 'a\nb' }, /HTTP allows/],
 ])('refuses a tenant with %j', (flags, message) => {

@@ -45,6 +45,32 @@ test.each([
   expect(requests).toHaveLength(count);
 });
 
+test.each([
+  'unknown query parameters: partial_response, max_source_resolution',
+  'unexpected fields ["max_source_resolution" "partial_response"]',
+])("omits Thanos' parameters for a gateway that answers %s", async (error) => {
+  const { url } = await startWireServer((response, { form }) =>
+    form.has('partial_response') ? sendJson(response, { error }, 400) : sendJson(response, ONE_SAMPLE),
+  );
+  expect((await clientFor(url).instant(QUERY)).rows).toHaveLength(1);
+});
+
+test.each([
+  [{}, 5_000, ['0', '0']],
+  [{ prometheusDialect: 'mimir' }, 5_001, ['0', undefined]],
+  [{ prometheusDialect: 'thanos' }, 1, [undefined, undefined]],
+  [{ prometheusHeaders: { 'sharding-control': '8' } }, 1, ['8', '8']],
+] as const)('with %j and %i pods, sends Sharding-Control as %j', async (settings, pods, expected) => {
+  const data = { result: Array(pods).fill(ONE_SAMPLE.data.result[0]) };
+  const { url, requests } = await startWireServer((response) =>
+    sendJson(response, { status: 'success', data }),
+  );
+  const client = clientFor(url, settings);
+  await client.instant({ ...QUERY, id: 'pods' });
+  await client.instant(QUERY);
+  expect(requests.map(({ headers }) => headers['sharding-control'])).toEqual(expected);
+});
+
 const parametersFor = (url: string, dialect: string, query: Record<string, string>) =>
   createDialect(
     loadConfig({ flags: { 'prometheus.url': url, 'prometheus.dialect': dialect }, environment: {} }),

@@ -67,6 +67,24 @@ test.each<[FailureKind, number, string]>([
   expect(answerFailure(status, text).kind).toBe(kind);
 });
 
+test.each([
+  ['-retentionPeriod=336h0m0s, -futureRetention=48h0m0s', 14 * 24],
+  ['-retentionPeriod=36h30m0s, -futureRetention=48h0m0s', 36.5],
+  ['-retentionPeriod=1.5d', 36],
+  ['-retentionPeriod=2w', 14 * 24],
+  ['-retentionPeriod=2', 62 * 24],
+  ['-retentionPeriod=2M', 62 * 24],
+])("reads VictoriaMetrics' %s as %d hours", (flags, hours) => {
+  const text = `the given time range is outside the allowed ${flags} according to -denyQueriesOutsideRetention`;
+  expect(answerFailure(422, text).limit).toEqual({ retentionMs: hours * 3_600_000 });
+});
+
+test("names the dialect if a gateway refuses Thanos' parameters in unknown words", () => {
+  expect(answerFailure(400, 'partial_response is not allowed').remedy).toContain(
+    '--prometheus.dialect=prometheus',
+  );
+});
+
 const plain =
   (status: number, text: string, headers: Record<string, string> = {}): Answerer =>
   (response) =>

@@ -91,7 +91,9 @@ describe.each(Object.keys(platforms) as PlatformName[])('%s', (name) => {
 
 test('the clients of the service share one login', async () => {
   const { backend, flags, state } = await connect('OAuth 2.0');
-  const clients = Array.from({ length: 3 }, clientFactory(settingsOf({ url: backend.url }, flags)));
+  const clients = (['core', 'peaks', 'extra'] as const).map(
+    clientFactory(settingsOf({ url: backend.url }, flags)),
+  );
   for (const client of clients) onTestFinished(() => client.close());
   await Promise.all(clients.map((client) => client.instant(QUERY)));
   expect(state.issued).toBe(1);

@@ -134,7 +134,7 @@ export function startService(store: Store, flags: Flags): Service {
   const loop = createRefreshLoop({
     config,
     logger: silentLogger,
-    createClient: (purpose) => slowed(connect(), store, purpose === 'history'),
+    createClient: (purpose) => slowed(connect(), store, purpose === 'history' || purpose === 'peaks'),
     // Real time must not decide an answer, so a refresh waits for everything unless a query waits for the next refresh.
     deadline: () => store.stuck(),
   });

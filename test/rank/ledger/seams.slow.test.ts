@@ -254,7 +254,7 @@ test('a query of the history that hangs delays no rank', async () => {
     range: (query) => held.then(() => backend.client.range(query)),
   };
   const { refresh, firstReading } = createRefresher(config, backend, silentLogger, {
-    createClient: (purpose) => (purpose === 'history' ? client : backend.client),
+    createClient: (purpose) => (purpose !== 'extra' ? client : backend.client),
     deadline: (waitMs) => delay(answer.signal.aborted ? 60_000 : waitMs, undefined, { ref: false }),
   });
   const early = await refresh(nowMs, createStageTimes());
@@ -281,7 +281,7 @@ test('the refresh that brings the first ratios hardly waits, and the history sta
   };
   const waitsMs: number[] = [];
   const { refresh, firstReading } = createRefresher(config, backend, silentLogger, {
-    createClient: (purpose) => (purpose === 'history' ? client : backend.client),
+    createClient: (purpose) => (purpose !== 'extra' ? client : backend.client),
     deadline(waitMs) {
       waitsMs.push(waitMs);
       return delay(waitMs > 1_000 ? 60_000 : waitMs, undefined, { ref: false });

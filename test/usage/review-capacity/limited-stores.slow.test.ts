@@ -7,6 +7,7 @@ import { dayMs, hourMs, mi } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
 import { longestRangeMs } from '../../../src/base/prometheus/store-limits.ts';
 import { sendJson, startWireServer } from '../../base/prometheus/wire-server.ts';
+import { startSession } from '../../show/cli/session.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { commandOutput, type ReviewJson } from '../../support/review.ts';
 import { hasThanos, startDownsampledThanos } from '../../support/thanos.ts';
@@ -85,13 +86,28 @@ test('the offer and check say how many days they cover', async () => {
   expect(whole).not.toContain('the store has');
 });
 
-test('a range that is refused as too long is split', async () => {
+test.each([7.1, 3])('a query that reads more than the allowed %d days is split', async (days) => {
   const url = await through(({ form, startMs, endMs }) =>
-    endMs - startMs + longestRangeMs(form.get('query') ?? '') > 7.1 * dayMs
+    endMs - startMs + longestRangeMs(form.get('query') ?? '') > days * dayMs
       ? 'the query time range exceeds the limit (query length: 200h, limit: 170h)'
       : undefined,
   );
   expect(await advice(url)).toEqual(withPeaks);
+});
+
+test('names the oldest data although instant queries may read only 32 days', async () => {
+  const url = await through(({ form }) =>
+    form.has('time') && longestRangeMs(form.get('query') ?? '') > 32 * dayMs
+      ? 'use a range query'
+      : undefined,
+  );
+  const session = startSession({ nowMs });
+  onTestFinished(session.end);
+  const { stderr } = await session.run('nodes', '--at=-30d', `--prometheus.url=${url}`);
+  const oldestMs = Date.parse(
+    /the oldest data is from (.+ UTC)/.exec(stderr.replace(/\s+/g, ' '))?.[1] ?? '',
+  );
+  expect(Math.abs(oldestMs - ago(22))).toBeLessThanOrEqual(hourMs);
 });
 
 test('the cache asks again for the days of pools that had no series', async () => {

@@ -3,7 +3,9 @@ import type { PrometheusSettings } from '../settings.ts';
 import { loginMethods } from './methods.ts';
 
 /** What to do about 401 and 403, for the login in use. */
-export function deniedRemedy(settings: PrometheusSettings): string {
+export function deniedRemedy(settings: PrometheusSettings, message = ''): string {
+  // Mimir and Cortex answer this to a query without a tenant.
+  if (message.includes('no org id')) return 'name the tenant with --prometheus.tenant';
   const used = loginNames.find((name) => usesLogin(settings, name));
   if (used !== undefined) return loginMethods[used].ifDenied;
   const { hostname } = new URL(settings.prometheusUrl);

@@ -4,8 +4,8 @@ import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { groupBy, oneOf, withLabel } from '../../../base/prometheus/promql.ts';
 import {
-  askDownsampled,
   askInParts,
+  askList,
   chunksOf,
   fewNamesBytes,
   historySplits,
@@ -151,7 +151,7 @@ async function askSuspects(
           .join(' or ');
         return withLabel('search', String(searches.indexOf(search)), groupBy([label], any));
       });
-      return askDownsampled('oom_kill_history', queries.join(' or '), question);
+      return askList('oom_kill_history', queries.join(' or '), question);
     };
   const labels = [...new Set(some.map((search) => keysOf(scope, search).pod))];
   return (await Promise.all(labels.map((label) => askInParts(label, askFor(label), splits)))).flat();

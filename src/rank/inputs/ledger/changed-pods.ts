@@ -2,6 +2,7 @@
 
 import { formatDuration, hourAt, hourMs } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
+import { isTooLong } from '../../../base/prometheus/failures.ts';
 import { groupBy, maxBy } from '../../../base/prometheus/promql.ts';
 import {
   askDownsampled,
@@ -42,7 +43,8 @@ export async function* askRecentPeaks(
 
 /**
  * The names of the running pods that had another memory request in these hours. Unlike `changes`, the comparison with the
- * present also finds a resize during a restart of kube-state-metrics.
+ * present also finds a resize during a restart of kube-state-metrics. If the store refuses a query that spans these hours and the
+ * present, all pods with a request are returned.
  * @throws PrometheusError
  */
 export async function askResizedRequests(question: HoursQuestion): Promise<readonly Sample[]> {
@@ -54,11 +56,16 @@ export async function askResizedRequests(question: HoursQuestion): Promise<reado
   const period = `[${formatDuration(rangeMs)}]${untilMs < timeMs ? ` offset ${formatDuration(timeMs - untilMs)}` : ''}`;
   const by = labelNames(keys, ofContainer).filter((name) => name !== undefined);
   return askHistoryInParts(keys.pod, (matchers) => {
-    const others = ['container', 'init_container'].map((kind) => {
-      const requests = series(scope, `kube_pod_${kind}_resource_requests`, 'resource="memory"', ...matchers);
-      return `abs(avg_over_time(${requests}${period}) - on (${by.join(', ')}) group_left () ${maxBy(by, requests)}) > 1`;
-    });
-    return askDownsampled('pod_requests', groupBy([keys.pod], others.join(' or ')), question);
+    const all = ['container', 'init_container'].map((kind) =>
+      series(scope, `kube_pod_${kind}_resource_requests`, 'resource="memory"', ...matchers),
+    );
+    const resized = all.map(
+      (requests) =>
+        `abs(avg_over_time(${requests}${period}) - on (${by.join(', ')}) group_left () ${maxBy(by, requests)}) > 1`,
+    );
+    const ask = (parts: readonly string[]): Promise<readonly Sample[]> =>
+      askDownsampled('pod_requests', groupBy([keys.pod], parts.join(' or ')), question);
+    return ask(resized).catch((error: unknown) => (isTooLong(error) ? ask(all) : Promise.reject(error)));
   });
 }
 

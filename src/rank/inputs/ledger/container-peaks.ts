@@ -59,8 +59,8 @@ export async function askSurpluses(
     const query = `${withLabel('edge', 'start', surplus(part, atStart))} or ${withLabel('edge', 'end', surplus(part, ''))}`;
     return askSamples('container_peak', query, { ...question, timeMs });
   }).catch((error: unknown) => {
-    // The start is before the store's retention, so the containers are read instead.
-    if (error instanceof PrometheusError && error.limit?.retentionMs !== undefined) return [];
+    // The start is before the store's retention, or too long ago for one query, so the containers are read instead.
+    if (error instanceof PrometheusError && error.limit !== undefined) return [];
     throw error;
   });
 }

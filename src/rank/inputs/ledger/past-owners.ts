@@ -3,7 +3,7 @@
 import { formatDuration, hourMs } from '../../../base/foundation/time.ts';
 import type { Sample } from '../../../base/prometheus/client.ts';
 import { oneOf } from '../../../base/prometheus/promql.ts';
-import { askByName, askDownsampled, askHistoryInParts, maxObjectsByName } from '../queries/ask-in-parts.ts';
+import { askByName, askHistoryInParts, askList, maxObjectsByName } from '../queries/ask-in-parts.ts';
 import type { HoursQuestion } from '../queries/hours.ts';
 import { narrow } from '../queries/scope.ts';
 import { withListedOwners } from '../workloads/listed-owners.ts';
@@ -29,7 +29,7 @@ export async function askOwners(
   const timeMs = Math.min(question.timeMs, hours.last * hourMs);
   const range = formatDuration((hours.last - hours.first + 1) * hourMs);
   const ask = (matchers: readonly string[]): Promise<readonly Sample[]> =>
-    askDownsampled('owner_history', ownerQuery(narrow(scope, matchers), label, range), {
+    askList('owner_history', ownerQuery(narrow(scope, matchers), label, range), {
       ...question,
       timeMs,
     });

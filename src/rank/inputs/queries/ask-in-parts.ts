@@ -33,6 +33,15 @@ export function askDownsampled(id: string, query: string, question: Question): P
   return askSamples(id, query, { ...question, client: allowingDownsampled(question.client) });
 }
 
+/** Like `askDownsampled`, for a list of what existed in a range. A store that limits ranges is asked in parts. @throws PrometheusError */
+export async function askList(
+  id: string,
+  query: string,
+  { client, timeMs, signal }: Question,
+): Promise<readonly Sample[]> {
+  return (await client.instant({ id, query, timeMs, signal, allowsDownsampled: true, isList: true })).rows;
+}
+
 /** Character sets that split generated name suffixes in half. Combined, they split them into quarters. */
 const halves = ['[02468b-l]', '[014589b-fm-r]'] as const;
 /** Six splits give 64 parts, chosen by the last three characters of a name. */
@@ -53,6 +62,9 @@ export function partsOfAll(count: number): ((label: string) => string[])[] {
       ),
   );
 }
+
+/** Fewer names don't help if the store refuses the length of the period. */
+const hasTooManySeries = (error: unknown): boolean => isTooLarge(error) && !isTooLong(error);
 
 /** The state that related queries share: how many timeouts may still lead to a split, and how small the parts must be. */
 export interface Splits {
@@ -80,7 +92,7 @@ export function askInParts<Row>(
       if (matchers.length >= splits.least) return await ask(matchers);
     } catch (error) {
       const isSlow = isTimeout(error) && splits.timeoutsLeft-- > 0;
-      if (!(isSlow || isTooLarge(error)) || matchers.length === maxSplits) throw error;
+      if (!(isSlow || hasTooManySeries(error)) || matchers.length === maxSplits) throw error;
       if (isSlow) splits.least = matchers.length + 1;
     }
     const half = (operator: '=~' | '!~'): Promise<readonly Row[]> =>
@@ -161,7 +173,7 @@ export async function askByName<Row>(
     try {
       return await ask(some);
     } catch (error) {
-      if (!isTooLarge(error) || some.length < 2) throw error;
+      if (!hasTooManySeries(error) || some.length < 2) throw error;
       const middle = Math.ceil(some.length / 2);
       return [...(await askHalves(some.slice(0, middle))), ...(await askHalves(some.slice(middle)))];
     }

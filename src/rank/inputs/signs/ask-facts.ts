@@ -15,7 +15,7 @@ import {
   withoutSeries,
 } from '../facts/catalogue.ts';
 import { poolLabelsOf } from '../pools/pool-labels.ts';
-import { askSamples, type Question } from '../queries/ask-in-parts.ts';
+import { askList, askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { labelNames, narrow, type QueryScope, series } from '../queries/scope.ts';
 import { ofContainer } from '../queries/source.ts';
 
@@ -116,7 +116,7 @@ async function addEarlierRestarts(
   const inWindow = (metric: string): string =>
     maxBy([label], `max_over_time(${series(scope, metric)}[${formatDuration(question.windowMs)}])`);
   const query = `${inWindow(restartsMetric)} > 0 unless ${inWindow(killReasonMetric)}`;
-  for (const { labels } of await askSamples('earlier_restarts', query, question))
+  for (const { labels } of await askList('earlier_restarts', query, question))
     signs.get((label && labels[label]) ?? '')?.add('restarts');
 }
 

@@ -8,13 +8,7 @@ import {
   overRange,
   withLabel,
 } from '../../../base/prometheus/promql.ts';
-import {
-  askByName,
-  askDownsampled,
-  askHistoryInParts,
-  askSamples,
-  type Question,
-} from '../queries/ask-in-parts.ts';
+import { askByName, askHistoryInParts, askList, askSamples, type Question } from '../queries/ask-in-parts.ts';
 import { type LabelKeys, narrow, type QueryScope, series } from '../queries/scope.ts';
 import { creationTime } from '../queries/substitutes.ts';
 import { withListedOwners } from './listed-owners.ts';
@@ -77,7 +71,7 @@ export function askPodCreators(
 ): Promise<readonly Sample[]> {
   const scope = narrow(question.scope, [labelMatcher('created_by_kind', '!~', skippedKinds.join('|'))]);
   return askHistoryInParts(scope.labels.ksm.pod, (matchers) =>
-    askDownsampled('owner_history', creatorQuery(narrow(scope, matchers), range), question),
+    askList('owner_history', creatorQuery(narrow(scope, matchers), range), question),
   );
 }
 
@@ -98,7 +92,7 @@ export async function collectOwners(
     query: (part: QueryScope) => string,
   ): Promise<readonly Sample[]> => {
     const askPart = (matchers: readonly string[]) =>
-      askDownsampled('owner_history', query(narrow(scope, matchers)), past);
+      askList('owner_history', query(narrow(scope, matchers)), past);
     return names === undefined
       ? askHistoryInParts(label, askPart)
       : askByName(names, (some) => askPart([oneOf(label, some)]));
@@ -174,7 +168,7 @@ export async function collectLastingOwners(question: Question): Promise<LastingO
     );
   if (earlier.length === 0) return { keys, owners };
   const query = groupBy([keys.cluster, 'owner_kind'], earlier.join(' or '));
-  return { keys, owners: owners.concat(await askSamples('idle_workloads', query, question)) };
+  return { keys, owners: owners.concat(await askList('idle_workloads', query, question)) };
 }
 
 /**
@@ -194,7 +188,7 @@ export function askCreationTimes(
         [keys.cluster, keys.namespace, keys.pod, keys.uid],
         overRange(series(scope, metric, oneOf(keys.pod, some)), range),
       );
-    return askDownsampled('creation_times', creationTime(of), question);
+    return askList('creation_times', creationTime(of), question);
   });
 }
 

@@ -135,6 +135,6 @@ export const serviceEvents = {
     name: 'evictrank_query_samples_total',
     type: 'counter',
     labels: ['query'],
-    help: 'Samples that the backend read, by query.',
+    help: 'Samples that the backend read, by query. Mimir and VictoriaMetrics do not report them.',
   },
 } as const satisfies Record<string, MetricFamily>;

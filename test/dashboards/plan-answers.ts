@@ -76,7 +76,7 @@ export function planAnswers(storeOf: () => Store): void {
     const [bytes, counts] = answers.map(({ series }) =>
       Object.fromEntries(series.map(({ metric, samples }) => [metric.reason, samples[0]?.[1]])),
     );
-    const rows = savingRowsOf(savingWorkloads(storeOf().snapshot).map(({ saving }) => saving));
+    const rows = savingRowsOf(savingWorkloads(storeOf().snapshot).map(({ row }) => row));
     expect(rows).not.toEqual([]);
     expect(bytes).toEqual(Object.fromEntries(rows.map((row) => [row.reason, row.bytes])));
     expect(counts).toEqual(Object.fromEntries(rows.map((row) => [row.reason, row.workloads])));

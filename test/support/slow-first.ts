@@ -9,6 +9,7 @@ const slowFiles: readonly string[] = [
   'usage/type-commands/long-names',
   'long/real-cluster/current',
   'ordinary/same-answer',
+  'ordinary/same-totals',
   'usage/get-alerts/end-to-end',
   'usage/use-the-web-ui/one-recommendation',
   'usage/explain-incidents/demo-night',

@@ -219,7 +219,7 @@ const savingTexts = (part: 'words' | 'step'): Shown =>
 const savings = table({
   title: 'Where requests can be lowered, all pools',
   description:
-    'What lower requests would free in the chosen clusters, by what is in their way. Each workload is in one row, as in `kubectl evictrank review`, whose commands and flags the steps name.',
+    'What lower requests would free in the chosen clusters, by what is in their way. What the patches free is ready, as in `kubectl evictrank review`, whose commands and flags the steps name.',
   noValue: 'No request can be lowered, the plan is not ready',
   width: 24,
   height: 8,

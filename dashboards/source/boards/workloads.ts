@@ -29,7 +29,7 @@ import { statusHistory } from '../status-history.ts';
 import { changeTable, workloadTable } from '../workload-tables.ts';
 
 const listed = `${ofChosenWorkloads},${notStatic}`;
-const change = workloadValue(metrics.workloadPlanChange);
+const change = `(${workloadValue(metrics.workloadSharedChange)} or ${workloadValue(metrics.workloadPlanChange)})`;
 const bytes = { unit: 'bytes' } as const;
 
 const alerts = maxBy(workloadKey, select('ALERTS', `alertname=~"${ratioAlerts}"`, ofChosenWorkloads));

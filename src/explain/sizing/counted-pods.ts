@@ -97,7 +97,9 @@ function podsOfLastDay(summary: Counted): number {
 export function isIdleAllDay(summary: Counted): boolean {
   const hours = summary.replicas === 0 ? hoursOf(summary) : undefined;
   const end = hours?.indexOf(0) ?? -1;
-  const hasStopped = end > hoursOfDay && hours?.subarray(end).every((pods) => pods === 0);
+  // The running hour shows no stop, because the pod of an hourly job may still come.
+  const idle = end > hoursOfDay ? hours?.subarray(end) : undefined;
+  const hasStopped = idle !== undefined && idle.length > 1 && idle.every((pods) => pods === 0);
   return hasStopped || podsOfLastDay(summary) === 0;
 }
 

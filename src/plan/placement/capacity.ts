@@ -10,7 +10,9 @@ import type {
   PoolCapacity,
   PoolVerdict,
 } from '../../rank/cluster/pools/pool-figures.ts';
-import type { RankedNode } from '../../rank/ranking/ranked-node.ts';
+import { needsOwnManifest } from '../../rank/cluster/workloads/plan-row.ts';
+import { ownerKeyText } from '../../rank/cluster/workloads/workload.ts';
+import type { RankedNode, RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { clusterPools, machinesByCluster, type Pool } from './cluster-pools.ts';
 import { failureRemedies, withPlannedRequests } from './failure-remedy.ts';
 import { largestChanges } from './largest-changes.ts';
@@ -119,6 +121,10 @@ function* clusterCapacity(
     return week?.lacksChanges ? withoutPastRequests(capacity, counts) : capacity;
   }
 
+  const sharedWorkloads = new Set(
+    snapshot.planRows?.entries().flatMap(([key, row]) => (needsOwnManifest(row) ? [key] : [])),
+  );
+  const isShared = ({ pod }: RankedPod): boolean => sharedWorkloads.has(ownerKeyText(pod));
   const mayShrink = (pool: Pool): boolean => !week?.lacksRaises && !lacksPods(pool);
   const rows = yield* mapInSteps(
     pools,
@@ -133,6 +139,7 @@ function* clusterCapacity(
       ),
       failureRemedy: week?.lacksChanges ? undefined : remedies?.get(pool),
       hasHeldRaises: hasHeldRaises(pool, plan),
+      needsOwnManifests: sharedWorkloads.size > 0 && pool.nodes.some(({ pods }) => pods.some(isShared)),
       idleMinimum: mayShrink(pool) ? idleMinimumOf(pool) : undefined,
       isOversized: mayShrink(pool) && !waiting?.length && isOversized(pool),
       ...largestChanges(pool.nodes, plan),

@@ -48,6 +48,7 @@ export type PoolSnapshot = Pick<Snapshot, 'nodes'> &
       | 'evaluatedAtMs'
       | 'inputs'
       | 'plan'
+      | 'planRows'
       | 'constraints'
       | 'waitingPods'
       | 'kubectlFlags'

@@ -3,6 +3,7 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { kindMatcher, ownerMatcher, searchMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
+import type { PlanRow } from '../../rank/cluster/workloads/plan-row.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
 import { uncheckedPriorities } from '../../rank/ranking/unchecked.ts';
@@ -36,6 +37,8 @@ export interface ScopedReview extends Review {
   /** All workloads that pass the filters. With `--top`, `workloads` has fewer. */
   readonly matching?: readonly WorkloadReview[];
   readonly teamOf?: TeamLookup | undefined;
+  /** The rows of a plan that was already made. A download has those of its page. */
+  readonly shownRowOf?: ((workload: WorkloadKey) => PlanRow) | undefined;
 }
 
 export interface ReviewChoice extends ReviewFilters {

@@ -104,6 +104,10 @@ export function neededParts(workload: WorkloadReview, need: ReviewPatch | undefi
   });
 }
 
+export function isMade(decision: Decision | undefined): boolean {
+  return decision?.change !== undefined && !decision.obstacle;
+}
+
 export function planFleet(fleet: Fleet, shared: readonly Sharers[]): FleetPlan {
   return finishAtOnce(planFleetInSteps(fleet, shared));
 }
@@ -111,8 +115,7 @@ export function planFleet(fleet: Fleet, shared: readonly Sharers[]): FleetPlan {
 export function* planFleetInSteps(fleet: Fleet, shared: readonly Sharers[]): Steps<FleetPlan> {
   const decide: Decide = (workload) => decisionIn(fleet, workload);
   const chosen = new Set(fleet.chosen.workloads);
-  const isWanted = (workload: WorkloadReview): boolean =>
-    chosen.has(workload) && decide(workload)?.change !== undefined && !decide(workload)?.obstacle;
+  const isWanted = (workload: WorkloadReview): boolean => chosen.has(workload) && isMade(decide(workload));
   const grouped = new Set(shared.flatMap(({ members }) => members));
   const alone = [...chosen].filter((one) => !grouped.has(one)).map((one): Sharers => ({ members: [one] }));
   const dependsOnOthers = ({ members, bystanders = [], unmeasured = [], refusal }: Sharers): boolean =>
@@ -242,17 +245,23 @@ function jointChange(group: Sharers, chosen: ReadonlySet<WorkloadReview>, fleet:
   const idle = members.flatMap(({ workload }) => fleet.idleOf?.(workload) ?? []);
   const [starved] = changes.flatMap((change) => idleClusterText(change, idle) ?? []);
   if (starved !== undefined) return starved;
-  const isWorthwhile = ({ review, own, requestBytes, newRequestBytes }: ReviewPatch): boolean =>
-    own.length > 0 &&
-    chosen.has(review) &&
-    (fleet.chosen.includesSmall === true ||
-      !isSmall({ ...review, containers: own }, requestBytes, newRequestBytes));
-  if (changes.some(isWorthwhile)) return changes;
+  if (changes.some((change) => chosen.has(change.review) && isWorthwhile(change, fleet))) return changes;
   const [highest] = members.toSorted((a, b) => neededBytes(b, decide) - neededBytes(a, decide));
   if (highest === undefined) return changes;
   return (
     bystanderText(group, fleet) ??
     `${clusterNameOf(highest, fleet)} ${needText(namesakeOf(highest, needOf(decide(highest))))}`
+  );
+}
+
+/** Whether a joint change is worth a restart in the cluster that it is for. */
+export function isWorthwhile(
+  { review, own, requestBytes, newRequestBytes }: ReviewPatch,
+  { chosen }: Fleet,
+): boolean {
+  return (
+    own.length > 0 &&
+    (chosen.includesSmall === true || !isSmall({ ...review, containers: own }, requestBytes, newRequestBytes))
   );
 }
 

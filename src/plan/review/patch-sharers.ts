@@ -27,8 +27,10 @@ export function namesakesIn(fleet: Fleet): ReadonlyMap<string, Members> {
  * A file can have only one patch for a workload. If it is for several clusters, it gets the patch that covers all of them, so
  * that it is safe wherever it is applied.
  */
-export function patchSharers(fleet: Fleet): readonly Sharers[] {
-  const isForSeveral = clusterNames(fleet.chosen.workloads, fleet).length > 1;
+export function patchSharers(
+  fleet: Fleet,
+  { isForSeveral } = { isForSeveral: clusterNames(fleet.chosen.workloads, fleet).length > 1 },
+): readonly Sharers[] {
   return [...namesakesIn(fleet).values()]
     .filter(({ length }) => length > 1)
     .flatMap((namesakes) => {

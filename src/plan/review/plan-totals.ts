@@ -2,46 +2,44 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
-import { totaledBytes } from '../../explain/sizing/counted-pods.ts';
-import { type PlanEntry, type PlanStatus, planStatusIds } from '../../explain/sizing/plan-entry.ts';
-import type { Gain } from '../../rank/cluster/workloads/savings.ts';
+import { type PlanStatus, planStatusIds } from '../../explain/sizing/plan-entry.ts';
+import {
+  isSizedForOthers,
+  type NewAmount,
+  needsOwnManifest,
+  type PlanRow,
+} from '../../rank/cluster/workloads/plan-row.ts';
 
-export interface PlanTotals {
+export interface PlanAmounts {
   /** Workloads with a patch. */
   readonly patched: number;
   /** The memory that the patches free and add. Both amounts are positive. */
   readonly freedBytes: number;
   readonly addedBytes: number;
+}
+
+export interface PlanTotals extends PlanAmounts {
   /** Workloads by status. */
   readonly statuses: Readonly<Record<PlanStatus, number>>;
-  /** What the patches do if clusters with the same amounts share a manifest. It is set only if that differs. */
-  readonly shared?: Amounts | undefined;
+  /** What the changes would do if each cluster had its own manifests. It is set only if that differs. */
+  readonly separate?: PlanAmounts | undefined;
+  /** True if a cut is too deep for a cluster that was not reviewed, so that the amounts need separate manifests. */
+  readonly assumesSeparate?: true;
 }
 
-type Amounts = Pick<PlanTotals, 'freedBytes' | 'addedBytes'>;
-
-function amountsOf(changes: readonly number[]): Amounts {
+function amountsOf(changes: readonly NewAmount[]): PlanAmounts {
   const sum = (sign: 1 | -1): number =>
-    changes.reduce((total, bytes) => total + Math.max(0, sign * bytes), 0);
-  return { freedBytes: sum(-1), addedBytes: sum(1) };
+    changes.reduce((total, { changeBytes }) => total + Math.max(0, sign * changeBytes), 0);
+  return { patched: changes.length, freedBytes: sum(-1), addedBytes: sum(1) };
 }
 
-interface PlannedWorkload extends Pick<Gain, 'sharedChangeBytes'> {
-  readonly entry: Omit<PlanEntry, 'note'> | undefined;
-}
-
-export function planTotalsOf(workloads: readonly PlannedWorkload[]): PlanTotals {
-  const entries = workloads.flatMap(({ entry }) => entry ?? []);
-  const isShared = workloads.some(({ sharedChangeBytes }) => sharedChangeBytes !== undefined);
-  const sharedChanges = workloads.map(
-    ({ entry, sharedChangeBytes }) => sharedChangeBytes ?? (entry ? totaledBytes(entry) : 0),
-  );
-  const counts = planStatusIds.map((id) => [id, entries.filter(({ status }) => status === id).length]);
+export function planTotalsOf(rows: readonly PlanRow[]): PlanTotals {
+  const counts = planStatusIds.map((id) => [id, rows.filter(({ status }) => status === id).length]);
   return {
-    patched: entries.filter(({ requestBytes }) => requestBytes !== undefined).length,
-    ...amountsOf(entries.map(totaledBytes)),
+    ...amountsOf(rows.flatMap(({ patch }) => patch ?? [])),
     statuses: Object.fromEntries(counts) as PlanTotals['statuses'],
-    ...(isShared && { shared: amountsOf(sharedChanges) }),
+    ...(rows.some(isSizedForOthers) && { separate: amountsOf(rows.flatMap(({ own }) => own ?? [])) }),
+    ...(rows.some((row) => needsOwnManifest(row) && !isSizedForOthers(row)) && { assumesSeparate: true }),
   };
 }
 
@@ -54,27 +52,28 @@ interface Asides {
 
 /** The first sentences of every view. */
 export function planHeadline(totals: PlanTotals, workloads: number, asides: Asides = {}): string {
+  return sentences(patchesText(totals, workloads, asides), separateText(totals)).join(' ');
+}
+
+function patchesText(totals: PlanTotals, workloads: number, asides: Asides): string {
   const { patched, freedBytes, addedBytes } = totals;
-  const { scope = '' } = asides;
+  const all = `${count(workloads, 'workload')}${asides.scope ?? ''}`;
   const open = Object.values(totals.statuses).reduce((sum, one) => sum + one, 0);
-  if (open === 0) return `No change to make in ${count(workloads, 'workload')}${scope}.`;
-  if (patched === 0)
-    return `${open} of ${count(workloads, 'workload')}${scope} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
-  const all = `${count(workloads, 'workload')}${scope}`;
+  if (patched + open === 0) return `No change to make in ${all}.`;
+  if (patched === 0) return `${open} of ${all} ${open === 1 ? 'needs' : 'need'} more than a patch.`;
   const effects = sentences(
     freedBytes > 0 && `frees ${readableBytes(freedBytes)}${asides.freed ?? ''}`,
     addedBytes > 0 && `adds ${readableBytes(addedBytes)}${asides.added ?? ''}`,
   );
-  const headline = `Change ${patched} of ${all}${effects.length > 0 ? `. That ${enumerate(effects)}` : ''}`;
-  return totals.shared
-    ? `${headline}, if each cluster has its own manifests. ${sharedText(totals.shared)}`
-    : `${headline}.`;
+  return `Change ${patched} of ${all}${effects.length > 0 ? `. That ${enumerate(effects)}` : ''}.`;
 }
 
-function sharedText({ freedBytes, addedBytes }: Amounts): string {
-  const effects = sentences(
-    `free ${freedBytes > 0 ? readableBytes(freedBytes) : 'nothing'}`,
-    addedBytes > 0 && `add ${readableBytes(addedBytes)}`,
-  );
-  return `The patches assume that clusters with the same amounts share one, so they ${enumerate(effects)}.`;
+/** Says what depends on whether clusters share their manifests. */
+export function separateText({ separate, assumesSeparate }: PlanTotals): string | undefined {
+  if (assumesSeparate)
+    return 'This needs separate manifests for each cluster, so the patch file may free less.';
+  if (separate === undefined) return undefined;
+  const { freedBytes, addedBytes } = separate;
+  const effects = `free ${freedBytes > 0 ? readableBytes(freedBytes) : 'nothing'} and add ${addedBytes > 0 ? readableBytes(addedBytes) : 'nothing'}`;
+  return `With separate manifests for each cluster, the changes would ${effects}.`;
 }

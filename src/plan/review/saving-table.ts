@@ -2,7 +2,12 @@
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count } from '../../base/foundation/words.ts';
-import type { Saving, SavingReason } from '../../rank/cluster/workloads/savings.ts';
+import {
+  type PlanRow,
+  type Saving,
+  type SavingReason,
+  savingsOf,
+} from '../../rank/cluster/workloads/plan-row.ts';
 
 /** In the order of the table. */
 export const savingReasons = {
@@ -28,14 +33,13 @@ export interface SavingRow extends Saving {
   readonly workloads: number;
 }
 
-/** Each workload is in one row. Empty rows are left out. */
-export function savingRowsOf(savings: readonly Saving[]): readonly SavingRow[] {
+/** A workload's ready part is in the first row, and its rest in one other. Empty rows are left out. */
+export function savingRowsOf(rows: readonly PlanRow[]): readonly SavingRow[] {
+  const savings = Map.groupBy(rows.flatMap(savingsOf), ({ reason }) => reason);
   return savingReasonIds.flatMap((reason) => {
-    const own = savings.filter((one) => one.reason === reason);
-    const sum = (field: 'bytes' | 'readyBytes'): number => own.reduce((total, one) => total + one[field], 0);
-    return own.length === 0
-      ? []
-      : { reason, workloads: own.length, bytes: sum('bytes'), readyBytes: sum('readyBytes') };
+    const own = savings.get(reason) ?? [];
+    const bytes = own.reduce((total, one) => total + one.bytes, 0);
+    return own.length === 0 ? [] : { reason, workloads: own.length, bytes };
   });
 }
 
@@ -55,19 +59,16 @@ export const savingColumns = [
 
 /** Returns undefined if everything is ready, because the plan's headline then says it all. */
 export function savingTable(rows: readonly SavingRow[]): SavingTable | undefined {
-  if (rows.every(({ reason }) => reason === 'ready')) return undefined;
-  const total = readableBytes(rows.reduce((sum, { bytes }) => sum + bytes, 0));
+  const heldBytes = rows.reduce((sum, { reason, bytes }) => sum + (reason === 'ready' ? 0 : bytes), 0);
+  if (heldBytes === 0) return undefined;
+  const isFurther = rows.some(({ reason }) => reason === 'ready');
   return {
-    title: `Requests can be lowered by up to ${total}`,
-    rows: rows.map(({ reason, workloads, bytes, readyBytes }) => {
-      const { words, step } = savingReasons[reason];
-      const part = reason !== 'ready' && readyBytes > 0 ? ` (${readableBytes(readyBytes)} ready)` : '';
-      return {
-        amount: readableBytes(bytes),
-        workloads: count(workloads, 'workload'),
-        reason: words + part,
-        step,
-      };
-    }),
+    title: `A ${isFurther ? 'further ' : ''}saving of up to ${readableBytes(heldBytes)} is held back`,
+    rows: rows.map(({ reason, workloads, bytes }) => ({
+      amount: readableBytes(bytes),
+      workloads: count(workloads, 'workload'),
+      reason: savingReasons[reason].words,
+      step: savingReasons[reason].step,
+    })),
   };
 }

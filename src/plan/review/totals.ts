@@ -1,5 +1,5 @@
 import { count } from '../../base/foundation/words.ts';
-import type { PlanTotals } from './plan-totals.ts';
+import type { PlanAmounts } from './plan-totals.ts';
 
 /** What a workload adds to the totals, for all its pods. */
 export interface WorkloadAmounts {
@@ -44,14 +44,9 @@ export function totalsOf(workloads: readonly WorkloadAmounts[]): Totals {
 }
 
 /** Replaces what all recommendations would free and add with what the patches do. Unknown amounts stay unknown. */
-export function withPlan(totals: Totals, plan: PlanTotals | undefined): Totals {
+export function withPlan(totals: Totals, plan: PlanAmounts | undefined): Totals {
   if (plan === undefined || totals.freedBytes === null) return totals;
   return { ...totals, freedBytes: plan.freedBytes, addedBytes: plan.addedBytes };
-}
-
-/** Like `withPlan`, but with the amounts of the patches for shared manifests, which are those that users get. */
-export function withPatches(totals: Totals, plan: PlanTotals | undefined): Totals {
-  return withPlan(totals, plan && { ...plan, ...plan.shared });
 }
 
 export function aboveLimitText(workloads: number): string {

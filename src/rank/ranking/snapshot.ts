@@ -3,7 +3,7 @@ import type { ConstraintsByCluster } from '../cluster/pools/constraints.ts';
 import type { ClusterCapacity } from '../cluster/pools/pool-figures.ts';
 import type { NodeTraits } from '../cluster/pools/pools.ts';
 import type { InputProblem } from '../cluster/problems/problem.ts';
-import type { Gain } from '../cluster/workloads/savings.ts';
+import type { PlanRow } from '../cluster/workloads/plan-row.ts';
 import type { OwnerLabels } from '../cluster/workloads/teams.ts';
 import type { WaitingPod } from '../cluster/workloads/workload-facts.ts';
 import type { Margin, Namesake, PlanEntry } from '../cluster/workloads/workload-figures.ts';
@@ -56,8 +56,8 @@ export interface Sizes {
 interface Plan {
   /** The entry of each workload that needs a change, keyed by `workloadKeyText`. */
   readonly plan?: ReadonlyMap<string, PlanEntry> | undefined;
-  /** What can be freed, by the same keys. It comes with the plan, and lacks the workloads that add nothing. */
-  readonly gains?: ReadonlyMap<string, Gain> | undefined;
+  /** What each workload adds to the totals, by the same keys, but without the runs of a family. It comes with the plan. */
+  readonly planRows?: ReadonlyMap<string, PlanRow> | undefined;
   /** The workloads that are new or have changed since the plan was made, so that it says nothing about them. */
   readonly unplanned?: ReadonlySet<string> | undefined;
   /** True if the plan was made without checking that the pools have room for it. */

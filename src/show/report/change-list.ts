@@ -33,7 +33,7 @@ import type { WorkloadReview } from '../../plan/review/review.ts';
 import { savingTable } from '../../plan/review/saving-table.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import { isGroup } from '../../rank/cluster/names/role.ts';
-import type { SavingReason } from '../../rank/cluster/workloads/savings.ts';
+import type { SavingReason } from '../../rank/cluster/workloads/plan-row.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';

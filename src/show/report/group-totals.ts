@@ -5,7 +5,7 @@ import { type Tally, tallyOf, tallyText } from '../../base/foundation/tally.ts';
 import { compareText } from '../../base/foundation/text.ts';
 import type { PlanTotals } from '../../plan/review/plan-totals.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
-import { type Totals, totalsOf, withPatches, withPlan } from '../../plan/review/totals.ts';
+import { type Totals, totalsOf, withPlan } from '../../plan/review/totals.ts';
 import { amountsOf } from '../../plan/review/workload-amounts.ts';
 import { fullName } from '../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -17,6 +17,7 @@ import {
   teamTitle,
 } from '../answers/pools/team-table.ts';
 import type { TextColumn } from '../answers/text-column.ts';
+import { totalsFields } from '../answers/workloads/plan.ts';
 import { isFleetReport } from './fleet-total.ts';
 import { costOf, moneyText, type Price } from './price.ts';
 import type { Report } from './report.ts';
@@ -33,18 +34,21 @@ interface Costs {
   readonly saved: number | null;
 }
 
-interface PlannedAmounts extends PlanTotals {
+interface PlannedAmounts extends ReturnType<typeof totalsFields> {
   readonly costs: Costs | null;
 }
 
-/** Null without a plan. */
+const withSeparate = (totals: Totals, plan: PlanTotals | undefined): Totals =>
+  withPlan(totals, plan?.separate ?? plan);
+
+/** The plan in JSON. Null without a plan. */
 export function plannedAmounts(report: Report, workloads?: readonly WorkloadReview[]): PlannedAmounts | null {
   const { price } = report;
   const plan = plannedTotals(report, workloads);
   if (plan === undefined) return null;
   return {
-    ...plan,
-    costs: price === undefined ? null : costsOf(workloads, price, report, withPlan),
+    ...totalsFields(plan),
+    costs: price === undefined ? null : costsOf(workloads, price, report, withSeparate),
   };
 }
 
@@ -61,7 +65,7 @@ export function costsOf(
   workloads: readonly WorkloadReview[] | undefined,
   price: Price,
   report: Report,
-  planned?: typeof withPlan,
+  planned?: typeof withSeparate,
 ): Costs {
   const { matching = report.workloads } = report;
   const sumOf = (some: readonly WorkloadReview[]): Totals => {
@@ -98,15 +102,14 @@ export function groupTotals(report: Report, mostRows = Infinity, isForTable = fa
     const plan = plannedAmounts(report, reviews);
     return {
       name: name || null,
-      ...(isForTable ? withPatches(totals, plan ?? undefined) : totals),
+      ...(isForTable ? withPlan(totals, plannedTotals(report, reviews)) : totals),
       allWorkloads: reviews.length,
       evictions: tallyOf(evictions, mayMissEvictions(report)),
       oomKills: killTally(
         groups.flatMap((group) => killed.get(group) ?? []),
         reviews,
       ),
-      costs:
-        price === undefined ? null : costsOf(reviews, price, report, isForTable ? withPatches : undefined),
+      costs: price === undefined ? null : costsOf(reviews, price, report, isForTable ? withPlan : undefined),
       plan,
     };
   };

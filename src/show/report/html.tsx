@@ -3,7 +3,6 @@
 import { renderToString } from 'preact-render-to-string';
 import { printableLine } from '../../base/foundation/text.ts';
 import { count } from '../../base/foundation/words.ts';
-import { withPatches } from '../../plan/review/totals.ts';
 import type { TextColumn } from '../answers/text-column.ts';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
@@ -18,7 +17,7 @@ import { groupTable } from './group-totals.ts';
 import { reviewHead, reviewNotes } from './head.ts';
 import { periodText, reviewTitle } from './heading.ts';
 import { openingCapacity, type Report, type Section } from './report.ts';
-import { plannedTotals, reviewTotals, savingRowsIn } from './scope.ts';
+import { plannedTotals, savingRowsIn, shownTotals } from './scope.ts';
 import { columnsOf } from './text.ts';
 
 export function reviewHtml(review: Report, evaluatedAtMs: number): string {
@@ -66,7 +65,7 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
       <p>
         <strong>{gain}</strong>
       </p>
-      <TotalFigures totals={withPatches(reviewTotals(review), plan)} isPlan={plan !== undefined} />
+      <TotalFigures totals={shownTotals(review)} isPlan={plan !== undefined} />
       <Savings rows={savingRowsIn(review)} />
       <SectionCard section={riskSection(review)} />
       {plan && <SectionCard section={decisionSection(review)} />}

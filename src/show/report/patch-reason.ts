@@ -1,6 +1,6 @@
 /** The first comment of a patch, which says why it is worth a restart. */
 
-import { formatMebibytes } from '../../base/foundation/byte-text.ts';
+import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { peakText } from '../../base/foundation/peak.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
@@ -11,7 +11,6 @@ import { overheadOf } from '../../explain/sizing/request-change.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
 import { type RolloutNeeds, rolloutNotes } from '../../plan/review/plan-room.ts';
 import { nameOf } from '../../plan/review/review.ts';
-import { sumsOf } from './text.ts';
 
 export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined): string {
   const { hourly, oomKills = 0, spec } = change.review;
@@ -28,7 +27,8 @@ export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined
       `It peaked at ${peakText({ bytes: hourly.peakBytes, dataHours: hourly.spanHours }, formatMebibytes)}${exceptSkippedDays(change.review)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
     fewPods && `${fewPods}.`,
     isCut && coverageText(change.review),
-    isCut && `This frees ${sumsOf([change.patchedChangeBytes]).freed} in ${countedPodsText(change.review)}.`,
+    isCut &&
+      `This frees ${readableBytes(Math.max(0, -change.patchedChangeBytes))} in ${countedPodsText(change.review)}.`,
     !isCut && hasRoom && `The pool has room for its ${pods === 1 ? 'pod' : `${pods} pods`}.`,
   ).join(' ');
 }

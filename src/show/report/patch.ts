@@ -1,3 +1,4 @@
+import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isIdleAllDay, totaledBytes } from '../../explain/sizing/counted-pods.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
@@ -8,7 +9,6 @@ import {
   decisionIn,
   type Fleet,
   type FleetPlan,
-  nameInFleet,
   planFleet,
 } from '../../plan/review/fleet-plan.ts';
 import { namesakeKey } from '../../plan/review/namesakes.ts';
@@ -17,12 +17,13 @@ import { planPatchSet } from '../../plan/review/patch-set.ts';
 import { namesakesIn, patchSharers } from '../../plan/review/patch-sharers.ts';
 import { reachNotes } from '../../plan/review/plan-notes.ts';
 import { rolloutNotes } from '../../plan/review/plan-room.ts';
+import { rowOf } from '../../plan/review/plan-rows.ts';
+import { type PlanAmounts, planTotalsOf } from '../../plan/review/plan-totals.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { nameOf } from '../../plan/review/review.ts';
 import { type PatchSection, patchFile } from './patch-file.ts';
 import { confidenceNotes, notesOf, riskNotes } from './patch-notes.ts';
 import { withheldNotes } from './patch-omissions.ts';
-import { sumsOf } from './text.ts';
 
 type OtherClusters = Omit<Fleet, 'chosen'>;
 
@@ -35,6 +36,7 @@ export function reviewPatches(review: ScopedReview, others: OtherClusters = {}):
 export interface PatchSections {
   readonly head: readonly string[];
   readonly sections: readonly PatchSection[];
+  readonly totals: PlanAmounts;
 }
 
 /** @param isOwnFile true if the patches are known to reach only the chosen cluster. */
@@ -45,6 +47,7 @@ export function patchSections(
 ): PatchSections {
   const fleet = isOwnFile ? { chosen, cluster: others.cluster } : { ...others, chosen };
   const plan = planFleet(fleet, patchSharers(fleet));
+  const totals = planTotalsOf(chosen.workloads.map((one) => rowOf(one, fleet, plan)));
   const set = planPatchSet(plan.chosen);
   const { accepted, doubted, impossible, tooLarge } = set;
   const changed = [...new Set(accepted.flatMap(plan.togetherWith))];
@@ -61,7 +64,7 @@ export function patchSections(
       set.offers.length >
       0 || plan.chosen.workloads.some(({ heldCut }) => heldCut);
   if (changed.length === 0)
-    return { head: isWithheld ? notes : [...notes, 'Nothing to change.'], sections: [] };
+    return { head: isWithheld ? notes : [...notes, 'Nothing to change.'], sections: [], totals };
   const namesakes = namesakesIn(plan);
   const sections = changed
     .filter((change) => plan.togetherWith(change)[0] === change)
@@ -70,6 +73,7 @@ export function patchSections(
   if (sections.length === 1 && changed[0]?.injected.length === 0 && first?.patch !== undefined)
     return {
       head: notes,
+      totals,
       sections: [
         {
           ...first,
@@ -81,7 +85,12 @@ export function patchSections(
     changed.some(({ patch }) => patch) &&
       'Merge each patch into its manifest, or use them as patches for kustomize.',
   );
-  return { head: [...totalsOf(changed), ...usage, ...notes], sections };
+  const clusters = clusterNames(chosen.workloads, plan);
+  const place = clusters.length > 0 ? ` in ${enumerate(clusters, Infinity)}` : '';
+  const isCounted = new Set(chosen.workloads);
+  const byHand = changed.filter(({ review }) => isCounted.has(review));
+  const sums = sentences(totalText(totals, `${place}: together this`), ...manualTotals(byHand));
+  return { head: [...sums, ...usage, ...notes], sections, totals };
 }
 
 /** One patch for all clusters that make the change, with the notes of each. */
@@ -138,31 +147,26 @@ export function comparedNotes({ compared }: FleetPlan): readonly string[] {
   );
 }
 
-function totalsOf(changed: readonly ReviewPatch[]): readonly string[] {
-  const totalOf = (
-    some: readonly ReviewPatch[],
-    bytesOf: (one: ReviewPatch) => number,
-    subject: string,
-  ): string | false => {
-    const changes = some.map(bytesOf);
-    const workloads = new Set(some.map(({ review }) => nameInFleet(review))).size;
-    const { freed, added } = sumsOf(changes);
-    const effect = changes.some((bytes) => bytes < 0)
-      ? `frees ${freed} of requests${changes.some((bytes) => bytes > 0) ? ` and adds ${added}` : ''}`
+function totalText({ patched, freedBytes, addedBytes }: PlanAmounts, subject: string): string | false {
+  const [freed, added] = [freedBytes, addedBytes].map((bytes) => readableBytes(bytes));
+  const effect =
+    freedBytes > 0
+      ? `frees ${freed} of requests${addedBytes > 0 ? ` and adds ${added}` : ''}`
       : `adds ${added} of requests`;
-    const total = changes.some(Boolean) ? effect : 'frees and adds nothing now';
-    return changes.length > 0 && `${count(workloads, 'workload')}${subject} ${total}.`;
+  const total = freedBytes + addedBytes > 0 ? effect : 'frees and adds nothing now';
+  return patched > 0 && `${count(patched, 'workload')}${subject} ${total}.`;
+}
+
+/** No patch makes these changes, so they are in no total of the plan. */
+function manualTotals(changed: readonly ReviewPatch[]): readonly string[] {
+  const totalOf = (some: readonly ReviewPatch[], subject: string): string | false => {
+    const rows = some.map(({ review, newRequestBytes, changeBytes, patchedChangeBytes }) => {
+      const byHand = { changeBytes: changeBytes - patchedChangeBytes, isIdleAllDay: isIdleAllDay(review) };
+      return { patch: { requestBytes: newRequestBytes, changeBytes: totaledBytes(byHand) } };
+    });
+    return totalText(planTotalsOf(rows), `${subject}: the change by hand`);
   };
-  const totaled = ({ review }: ReviewPatch, changeBytes: number): number =>
-    totaledBytes({ changeBytes, isIdleAllDay: isIdleAllDay(review) });
-  const byPatch = (one: ReviewPatch): number => totaled(one, one.patchedChangeBytes);
-  const byHand = (one: ReviewPatch): number => totaled(one, one.changeBytes - one.patchedChangeBytes);
-  const patched = changed.filter(({ patch }) => patch !== undefined);
-  const partly = patched.filter(({ injected }) => injected.length > 0);
+  const partly = changed.filter(({ patch, injected }) => patch && injected.length > 0);
   const manual = changed.filter(({ patch }) => patch === undefined);
-  return sentences(
-    totalOf(patched, byPatch, ': together this'),
-    totalOf(partly, byHand, ' with injected containers: the change by hand'),
-    totalOf(manual, byHand, ' without a patch: the change by hand'),
-  );
+  return sentences(totalOf(partly, ' with injected containers'), totalOf(manual, ' without a patch'));
 }

@@ -1,11 +1,12 @@
 import { enumerate } from '../../base/foundation/words.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
-import { entryOf } from '../../plan/review/plan.ts';
+import { rowsOf } from '../../plan/review/plan-rows.ts';
 import { type PlanTotals, planTotalsOf } from '../../plan/review/plan-totals.ts';
+import type { WorkloadReview } from '../../plan/review/review.ts';
 import { type SavingRow, savingRowsOf } from '../../plan/review/saving-table.ts';
-import { type Gains, gainsOf } from '../../plan/review/savings.ts';
 import { type Totals, totalsOf, withPlan } from '../../plan/review/totals.ts';
 import { amountsOf } from '../../plan/review/workload-amounts.ts';
+import type { PlanRow } from '../../rank/cluster/workloads/plan-row.ts';
 
 /** Such as `namespace shop, kind Job`; undefined for the whole cluster. */
 export function scopeText({ filters }: ScopedReview): string | undefined {
@@ -23,21 +24,24 @@ export function scopeText({ filters }: ScopedReview): string | undefined {
     .join(', ');
 }
 
+/** The row is empty for a snapshot, which has no plan. */
+export function shownRow(workload: WorkloadReview, review: ScopedReview): PlanRow {
+  if (review.source === 'snapshot') return {};
+  return review.shownRowOf?.(workload.workload) ?? rowsOf(review).get(workload) ?? {};
+}
+
 /** Undefined for a snapshot, which has no plan. */
 export function plannedTotals(
   review: ScopedReview,
   workloads = review.matching ?? review.workloads,
 ): PlanTotals | undefined {
   if (review.source === 'snapshot') return undefined;
-  const gains = gainsOf(review);
-  return planTotalsOf(workloads.map((one) => ({ ...gains.get(one), entry: entryOf(one, review) })));
+  return planTotalsOf(workloads.map((one) => shownRow(one, review)));
 }
 
-/** Where the unused memory is. A snapshot has no plan, and so no rows. */
-export function savingRowsIn(review: ScopedReview, given?: Gains): readonly SavingRow[] {
-  if (review.source === 'snapshot') return [];
-  const gains = given ?? gainsOf(review);
-  return savingRowsOf((review.matching ?? review.workloads).flatMap((one) => gains.get(one)?.saving ?? []));
+/** Where the unused memory is. */
+export function savingRowsIn(review: ScopedReview): readonly SavingRow[] {
+  return savingRowsOf((review.matching ?? review.workloads).map((one) => shownRow(one, review)));
 }
 
 /** Returns the totals that views show. If there is a plan, the freed and added memory are those of its patches. */

@@ -199,13 +199,6 @@ export function remedyText({ remedy }: Finding): string {
   return `${capitalized(remedy)}.`;
 }
 
-/** What these changes free and add together. */
-export function sumsOf(changes: readonly number[]) {
-  const sum = (sign: 1 | -1): string =>
-    readableBytes(changes.reduce((total, bytes) => total + Math.max(0, bytes * sign), 0));
-  return { freed: sum(-1), added: sum(1) };
-}
-
 export function exceptionNotes(
   workloads: readonly WorkloadReview[],
   { unusedExceptions }: Pick<ScopedReview, 'unusedExceptions'>,

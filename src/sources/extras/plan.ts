@@ -12,10 +12,10 @@ import {
   injectedRaiseNotes,
   reachNotes,
 } from '../../plan/review/plan-notes.ts';
+import { rowsByKey, servedRows } from '../../plan/review/plan-rows.ts';
 import { type Review, reviewInSteps } from '../../plan/review/review.ts';
-import { gainsInSteps } from '../../plan/review/savings.ts';
 import { sizingSettings } from '../../plan/review/sizing-settings.ts';
-import type { Gain } from '../../rank/cluster/workloads/savings.ts';
+import type { PlanRow } from '../../rank/cluster/workloads/plan-row.ts';
 import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import { clustersWithLimits } from '../../rank/inputs/queries/any-limit.ts';
 import type { Question } from '../../rank/inputs/queries/ask-in-parts.ts';
@@ -37,7 +37,7 @@ import { todaysRequests } from './todays-requests.ts';
 interface MadePlan {
   /** These maps are keyed by `workloadKeyText`. */
   readonly entries: ReadonlyMap<string, PlanEntry>;
-  readonly gains: ReadonlyMap<string, Gain>;
+  readonly rows: ReadonlyMap<string, PlanRow>;
   readonly workloadFingerprints: ReadonlyMap<string, string>;
   readonly policies: Policies | undefined;
   readonly clusterFingerprint: string;
@@ -95,13 +95,13 @@ function planner(narrow: (review: Review) => Review): SnapshotExtra<MadePlan>['r
     // The rehearsal can take long, so it runs after the ledger has been released.
     const narrowed = narrow(review);
     const entries = servedEntries(await finishInBackground(planOnce(narrowed)));
-    const gains = await finishInBackground(gainsInSteps(narrowed));
+    const rows = rowsByKey(await finishInBackground(servedRows(narrowed)));
     const workloadFingerprints = new Map(
       snapshot.workloads.map((sized) => [workloadKeyText(sized.workload), workloadFingerprint(sized)]),
     );
     return {
       entries,
-      gains: new Map([...gains].map(([{ workload }, gain]) => [workloadKeyText(workload), gain])),
+      rows,
       workloadFingerprints,
       policies: queried,
       clusterFingerprint: clusterFingerprint(snapshot),
@@ -152,7 +152,7 @@ function withPlan(snapshot: Snapshot, made: MadePlan): Snapshot {
   const unplanned = changedSince(made, snapshot);
   const current = <Value>(all: ReadonlyMap<string, Value>): ReadonlyMap<string, Value> =>
     new Map([...all].filter(([key]) => !unplanned.has(key)));
-  return { ...snapshot, unplanned, plan: current(made.entries), gains: current(made.gains) };
+  return { ...snapshot, unplanned, plan: current(made.entries), planRows: current(made.rows) };
 }
 
 function clusterFingerprint({ nodes, poolTraits, poolWeek: week, constraints }: Snapshot): string {

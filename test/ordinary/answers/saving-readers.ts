@@ -16,7 +16,7 @@ function ofRows(rows: readonly { reason: string; bytes: number; workloads: numbe
 }
 
 function ofText(text: string): Answers {
-  if (!text.includes('Requests can be lowered by')) return {};
+  if (!text.includes('saving of up to')) return {};
   const answers = savingReasonIds.map((id) => {
     const row = new RegExp(`([\\d.]+ ?\\wiB?)[ |]+(\\d+) workloads?[ |]+${savingReasons[id].words}`).exec(
       text,

@@ -4,7 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { gi } from '../../../demo/cluster/units.ts';
 import { autoscalerKind } from '../../../src/base/kubernetes/autoscalers.ts';
 import type { QuotaScope } from '../../../src/base/kubernetes/namespace-policies.ts';
-import { countedPods, growthIn, podRowOf, totaledBytes } from '../../../src/explain/sizing/counted-pods.ts';
+import {
+  countedPods,
+  growthIn,
+  isIdleAllDay,
+  podRowOf,
+  totaledBytes,
+} from '../../../src/explain/sizing/counted-pods.ts';
 import { boundsExceededByReview } from '../../../src/plan/review/raises.ts';
 import { type MemoryQuota, noBounds } from '../../../src/rank/cluster/pods/namespace-bounds.ts';
 import { idleAs, nodesOf, sample } from './sample-pools.ts';
@@ -37,6 +43,16 @@ describe('if the first noon and the first night came again', () => {
     expect([0, 12].map((hour) => growthIn(rows, hour).map((pods) => pods + 0))).toEqual([atNoon, atNight]);
   });
 });
+
+test.each([
+  { idleHours: 1, isIdle: false },
+  { idleHours: 2, isIdle: true },
+])(
+  'an hourly job without a pod in the last $idleHours hours has stopped: $isIdle',
+  ({ idleHours, isIdle }) => {
+    expect(isIdleAllDay(workloadWith((hour) => Number(hour <= now - idleHours), 'CronJob'))).toBe(isIdle);
+  },
+);
 
 test.each([
   { hours: 2, pods: 5 },

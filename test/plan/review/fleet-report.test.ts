@@ -48,6 +48,13 @@ it("has the conditions of a cluster's offer in the total", () => {
   );
 });
 
+it('says so if the later offer needs separate manifests', () => {
+  const totalOf = (pool: PoolCapacity) =>
+    reviewHead(reportOf(poolOf(1, 1), { ...pool, needsOwnManifests: true })).fleetTotal;
+  expect(totalOf(poolOf(0, 2))).toContain('1 now, and up to 3 after changes that need separate manifests');
+  expect(totalOf(poolOf(1, 1))).toContain('You can remove 2 now.');
+});
+
 it('does not say that no node can be removed if an autoscaler decides that', () => {
   const totalOf = (pool: PoolCapacity) => reviewHead(reportOf(poolOf(0, 0), pool)).fleetTotal;
   expect(totalOf(poolOf(0, 0))).toBe('The 2 clusters have 8 nodes. None can be removed.');

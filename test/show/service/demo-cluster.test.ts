@@ -110,6 +110,8 @@ describe('the service on the demo cluster', () => {
       metrics.workloadCutNote.name,
       metrics.workloadSaving.name,
       metrics.workloadEarlierPeak.name,
+      // There is only one cluster.
+      metrics.workloadSharedChange.name,
       // No request was raised, and no workload that is never evicted is over its request.
       metrics.workloadAdjustedPeakRatio.name,
       metrics.workloadLeakKills.name,

@@ -115,9 +115,9 @@ describe('GET /api/v1/workloads', () => {
     const reply = await api.get('/api/v1/workloads?format=csv');
     expect(reply.type).toBe('text/csv');
     expect(reply.text.split('\n')).toEqual([
-      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception,status,statusNote,plannedRequestBytes,plannedChangeBytes,excessTimeRatio,team,isPlanPending,killFixRequestBytes,alertCondition,hadOtherRequests,advisedRequestBytes,isNeverEvicted,higherPodRatio,higherPodRequestBytes,ratio,qosClass,group,rank,runDays,dailyRequestedBytes,earlierPeak,rankIsLowerBound,isEvictionOff,busierCluster,busierClusterNote,savingReason,savingBytes,sharedChangeBytes,earlierPeakBytes,unprovenRequestBytes,lastRun',
-      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,,,,,,,,true,,,,,false,,,,Burstable,exceeds_request,1,,0,,,,,,,,,,,",
-      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,,,,,,,,true,,,,,false,,,,Burstable,within_request,2,,400,,,,,,,,,,,',
+      'namespace,workloadKind,workload,replicas,requestBytes,peakBytes,recommendedRequestBytes,p99Bytes,p95Bytes,timeOverRequestRatio,observedHours,oomKills,noRecommendation,confidence,findings,limitToRaiseBytes,requestedBytes,changeBytes,exception,status,statusNote,plannedRequestBytes,plannedChangeBytes,excessTimeRatio,team,isPlanPending,killFixRequestBytes,alertCondition,hadOtherRequests,advisedRequestBytes,isNeverEvicted,higherPodRatio,higherPodRequestBytes,ratio,qosClass,group,rank,runDays,dailyRequestedBytes,earlierPeak,rankIsLowerBound,isEvictionOff,busierCluster,busierClusterNote,savingReason,savingBytes,sharedChangeBytes,earlierPeakBytes,unprovenRequestBytes,lastRun,sharedRequestBytes',
+      "data,StatefulSet,'=SUM(A1),1,0,,,,,,0,,no memory usage is known,,no request,,0,,,,,,,,,true,,,,,false,,,,Burstable,exceeds_request,1,,0,,,,,,,,,,,,",
+      'default,Deployment,a,2,200,,,,,,0,,no memory usage is known,,,,400,,,,,,,,,true,,,,,false,,,,Burstable,within_request,2,,400,,,,,,,,,,,,',
       '',
     ]);
   });

@@ -61,11 +61,13 @@ async function write(files: Record<string, string>, flags: string[], where = {})
   return { text, requests: Object.fromEntries(requests) };
 }
 
+/** An earlier peak holds only a part of the cut of `shop/cart` back. */
+const provenCut = 8192 - 3776;
 const table = {
-  ready: [8, 7 * 2400 + 3520],
+  ready: [9, 7 * 2400 + 3520 + provenCut],
   equal_limit: [10, 30_880],
   guaranteed: [1, 1472],
-  earlier_peak: [2, 2400 + 6496],
+  earlier_peak: [2, 2400 + 6496 - provenCut],
   set_elsewhere: [1, 2976],
   little_evidence: [1, 3520],
 } as const;
@@ -75,17 +77,18 @@ test('the rows add up, and the patches free what is ready', async () => {
   const { savings, plan, workloads } = await reviewWith([]);
   expect(inMi(savings)).toEqual(table);
   expect(savings.reduce((sum, { readyBytes }) => sum + readyBytes, 0)).toBe(plan?.freedBytes);
+  expect(savings[0]).toMatchObject({ reason: 'ready', bytes: plan?.freedBytes });
   const unproven = workloads.filter(({ workload }) => ['orders', 'young'].includes(workload));
   expect(unproven.map(({ plannedRequestBytes }) => plannedRequestBytes)).toEqual([null, null]);
 });
 
 test.each([
-  ['equal_limit', '--review.keep-limits'],
-  ['equal_limit', '--keep-limits'],
-  ['earlier_peak', '--review.look-back=15d'],
-] as const)('the row %s moves to "ready" with %s', async (reason, flag) => {
+  ['equal_limit', '--review.keep-limits', 10],
+  ['equal_limit', '--keep-limits', 10],
+  ['earlier_peak', '--review.look-back=15d', 1],
+] as const)('the row %s moves to "ready" with %s', async (reason, flag, newlyReady) => {
   const { [reason]: moved, ...rest } = table;
-  const ready = [table.ready[0] + moved[0], table.ready[1] + moved[1]];
+  const ready = [table.ready[0] + newlyReady, table.ready[1] + moved[1]];
   expect(inMi((await reviewWith([flag])).savings)).toEqual({ ...rest, ready });
 });
 
@@ -93,7 +96,7 @@ test('the row earlier_peak moves to "ready" with the exceptions that the questio
   const entries = (await words('review', '--verbose')).match(/\{workload: .*?\}/g) ?? [];
   expect(entries).toHaveLength(2);
   const { earlier_peak: moved, ...rest } = table;
-  const ready = [table.ready[0] + moved[0], table.ready[1] + moved[1]];
+  const ready = [table.ready[0] + 1, table.ready[1] + moved[1]];
   const { savings } = await reviewWith(entries.map((entry) => `--review.exception=${entry}`));
   expect(inMi(savings)).toEqual({ ...rest, ready });
 });
@@ -125,26 +128,21 @@ test('--write frees the rows ready and set_elsewhere, and the changed cluster ha
   const { requests } = await write(files, [], { atMs: writtenMs });
   const freedIn = (pattern: RegExp) =>
     Object.entries(requests).reduce((sum, [id, request]) => sum + (pattern.test(id) ? 4096 - request : 0), 0);
-  expect(freedIn(/^shop\/(web|yesterday)/)).toBe(ready[1]);
+  expect(freedIn(/^shop\/(web|yesterday)/) + 8192 - Number(requests['shop/cart'])).toBe(ready[1]);
   expect(freedIn(/^kafka/)).toBe(elsewhere[1]);
 
   const changed = await startPrometheusWith(unusedMemory({ store: 'one' }, requests), { blockDays: 80 });
   onTestFinished(() => changed.stop());
-  // The edits also have the proven part of a cut that an earlier peak holds back.
-  const provenCut = 8192 - Number(requests['shop/cart']);
-  expect(inMi((await reviewWith([], { url: changed.url })).savings)).toEqual({
-    ...rest,
-    earlier_peak: [2, rest.earlier_peak[1] - provenCut],
-  });
+  expect(inMi((await reviewWith([], { url: changed.url })).savings)).toEqual(rest);
 });
 
 test('the row busier_cluster moves to "ready" with separate files, review.environment and --write', async () => {
   const [api, where] = [manifestOf('shop/api'), { store: 'fleet' }];
   const shared = await write({ 'api.yaml': api }, [], where);
   expect(shared.requests).toEqual({ api: 2240 });
-  expect(shared.text).toMatch(/\| +1\.8 GiB \| 1 workload \| ready /);
-  expect(shared.text).toMatch(/\| +3\.4 GiB \| 1 workload \| another cluster needs more .*--write/);
-  expect(shared.text).toContain('Requests can be lowered by up to 5.3 GiB');
+  expect(shared.text).toMatch(/\| +3\.6 GiB \| 2 workloads \| ready /);
+  expect(shared.text).toMatch(/\| +1\.6 GiB \| +1 workload \| another cluster needs more .*--write/);
+  expect(shared.text).toContain('A further saving of up to 1.6 GiB is held back');
 
   const environments = ['{name: live, clusters: [prod]}', '{name: trial, clusters: [staging]}'];
   const flags = environments.map((entry) => `--review.environment=${entry}`);
@@ -152,7 +150,7 @@ test('the row busier_cluster moves to "ready" with separate files, review.enviro
   expect(separate.requests).toEqual({ 'live/api': 4096 - 1856, 'trial/api': 4096 - 3520 });
   expect(separate.text).toContain('# Lower the memory of 1 workload: free 5.3 GiB');
   // The table is left out if everything is ready.
-  expect(separate.text).not.toContain('Requests can be lowered');
+  expect(separate.text).not.toContain('is held back');
 });
 
 test('the row unsafe moves to "ready" with the command that --verbose prints', async () => {
@@ -196,7 +194,7 @@ test('the report begins with a page for a manager, and the pull request has each
     '## Open decisions',
   ]);
   const request = await run(['review', '--keep-limits', '--write', repositoryWith(manifests)]);
-  expect(request).toMatch(/\| an earlier peak \(4\.3 GiB ready\) \| review --verbose asks their owners \|/);
+  expect(request).toMatch(/\| an earlier peak +\| review --verbose asks their owners \|/);
   expect(request).toMatch(peak);
   expect(report.split(/\s+/).length).toBeLessThan(1400);
   expect(request.split(/\s+/).length).toBeLessThan(650);
@@ -239,13 +237,13 @@ describe('the service', () => {
   });
 
   test('says what the patches of a fleet really free, as the review does', async () => {
-    const shared = { freedBytes: mi(2 * (4096 - 2240)), addedBytes: 0 };
-    const rows = { ready: [1, 1856], busier_cluster: [1, 3520] };
+    const shared = { freedBytes: mi(2 * (4096 - 2240)), addedBytes: 0, patched: 2 };
+    const rows = { ready: [2, 2 * 1856], busier_cluster: [1, 3520 - 1856] };
     const review = await reviewWith([], { store: 'fleet' });
     expect([review.plan?.shared, inMi(review.savings)]).toEqual([shared, rows]);
     expect(await run(['review', '--patch'], { store: 'fleet' })).toContain('memory: 2240Mi');
     expect((await run(['review'], { store: 'fleet' })).replace(/\s+/g, ' ')).toMatch(
-      /share one, so they free 3\.6 ?Gi/,
+      /That frees 3\.6 ?GiB?\. With separate manifests for each cluster, the changes would free 5\.3 ?Gi/,
     );
     const { plan } = await serve('fleet');
     expect([plan.shared, inMi(plan.savings)]).toEqual([shared, rows]);

@@ -152,10 +152,11 @@ describe('the service', () => {
     const browser = await startBrowser();
     onTestFinished(() => browser.close());
     const { page } = await openPage(browser, `${service.url}/#/workloads`);
+    await page.getByText(/With separate manifests for each cluster, the changes would free/).waitFor();
     await page
-      .getByText(/The patches assume that clusters with the same amounts share one, so they free/)
-      .waitFor();
-    await page.getByRole('table').getByText(reviewed).waitFor({ state: 'attached' });
+      .getByRole('table')
+      .getByText('It has no patch that also fits prod-eu')
+      .waitFor({ state: 'attached' });
     expect((await service.get('/api/v1/workloads?format=patch')).body).not.toContain('kind: Deployment');
     const { pods } = await service.json<{ pods: { pod: string }[] }>('/api/v1/pods?cluster=prod-us');
     await page.goto(`${service.url}/#/pods/shop/${pods[0]?.pod}?cluster=prod-us`);

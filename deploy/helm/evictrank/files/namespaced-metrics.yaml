@@ -52,6 +52,7 @@
 - evictrank_workload_cut_info
 - evictrank_workload_advised_request_bytes
 - evictrank_workload_saving_bytes
+- evictrank_workload_shared_change_bytes
 - evictrank_workload_earlier_peak_bytes
 - evictrank_workload_adjusted_peak_ratio
 - evictrank_workload_leak_oom_kills

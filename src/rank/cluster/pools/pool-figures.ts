@@ -290,6 +290,8 @@ export interface PoolCapacity extends Capacity, LargestChanges {
   readonly hasStaticControlPlane?: boolean;
   readonly failureRemedy?: FailureRemedy | undefined;
   readonly hasHeldRaises?: boolean;
+  /** True if its figures for the time after the changes hold only if its cluster has its own manifests. */
+  readonly needsOwnManifests?: boolean;
   /**
    * The lowest node count of an autoscaled pool, if it spent most of the window at that count with nodes to
    * spare.

@@ -197,6 +197,7 @@ interface TotalOffer {
   /** The memory of the nodes that can be removed after the changes. */
   readonly bytes: number;
   readonly proviso: string;
+  readonly changes: string;
 }
 
 export function totalOffer(pools: readonly PoolCapacity[]): TotalOffer {
@@ -205,13 +206,24 @@ export function totalOffer(pools: readonly PoolCapacity[]): TotalOffer {
     later: sumOver(pools, ({ removal }) => removal?.afterPlan.length ?? 0),
     bytes: sumOver(pools, ({ removal }) => removal?.afterPlanBytes ?? 0),
     proviso: offerProviso(pools),
+    changes: changesText(
+      pools.filter(({ removal }) => removal && removal.afterPlan.length > removal.nodes.length),
+    ),
   };
 }
 
 /** @param amount names the first nodes that can be removed, such as `2 of 9 nodes`. */
-export function offerSentence({ now, later, proviso }: TotalOffer, amount: string): string {
-  if (now === 0) return `You can remove up to ${amount} after the changes${proviso}, but none before.`;
-  return `You can remove ${amount} now${later > now ? `, and up to ${later} after the changes` : ''}${proviso}.`;
+export function offerSentence({ now, later, proviso, changes }: TotalOffer, amount: string): string {
+  if (now === 0) return `You can remove up to ${amount} after ${changes}${proviso}, but none before.`;
+  return `You can remove ${amount} now${later > now ? `, and up to ${later} after ${changes}` : ''}${proviso}.`;
+}
+
+const needOwnManifests = (pools: readonly PoolCapacity[]): boolean =>
+  pools.some(({ needsOwnManifests }) => needsOwnManifests);
+
+/** Pools count each workload's own amount, which a manifest that clusters share may not get. */
+function changesText(pools: readonly PoolCapacity[]): string {
+  return needOwnManifests(pools) ? 'changes that need separate manifests for each cluster' : 'the changes';
 }
 
 /** The end of a sentence that offers the nodes of these pools. It is empty if the offer rests on no unchecked fact. */
@@ -272,7 +284,7 @@ function spareText(pools: readonly PoolCapacity[]): string | undefined {
   const now = sumOver(pools, ({ spareNodes = 0 }) => spareNodes);
   const later = sumOver(pools, ({ spareNodes = 0, plannedSpareNodes = spareNodes }) => plannedSpareNodes);
   if (now + later === 0) return undefined;
-  return `Spare nodes: ${now}${later === now ? '' : ` now, and ${later} after the changes`}.`;
+  return `Spare nodes: ${now}${later === now ? '' : ` now, and ${later} after ${changesText(pools)}`}.`;
 }
 
 function keptNodesText(pools: readonly PoolCapacity[]): string {
@@ -308,5 +320,8 @@ function autoscalerText(pools: readonly PoolCapacity[]): string {
     inNodes < 1.5
       ? `${inNodes < 0.75 ? 'less than' : 'about as much as'} one of those nodes holds`
       : `about as much as ${Math.round(inNodes)} of those nodes hold`;
-  return `${share} The patches ${change}, ${amount}.`;
+  const subject = needOwnManifests(scaling)
+    ? 'With separate manifests for each cluster, the changes'
+    : 'The patches';
+  return `${share} ${subject} ${change}, ${amount}.`;
 }

@@ -153,7 +153,11 @@ export const poolList = z
       .optional()
       .describe('For several clusters: how many of all their nodes can be removed.'),
     plan: planTotals
-      .extend({ workloads: z.int().describe('All workloads with pods.'), savings: savingRows })
+      .extend({
+        workloads: z.int().describe('All workloads with pods.'),
+        savings: savingRows,
+        headline: z.string().describe('The totals, for people.'),
+      })
       .nullable()
       .describe('What the patches of all workloads do. Null while the service has no plan.'),
   })

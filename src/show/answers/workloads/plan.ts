@@ -3,18 +3,20 @@
 import { z } from 'zod';
 import { totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { busierSentence, type PlanEntry, planStatusIds } from '../../../explain/sizing/plan-entry.ts';
-import { type PlanTotals, planTotalsOf } from '../../../plan/review/plan-totals.ts';
-import { savingReasonIds } from '../../../plan/review/saving-table.ts';
-import type { Gain } from '../../../rank/cluster/workloads/savings.ts';
+import type { PlanTotals } from '../../../plan/review/plan-totals.ts';
+import { type SavingRow, savingReasonIds } from '../../../plan/review/saving-table.ts';
+import type { WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
+import { freedByPatch, isSizedForOthers, type PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
-import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { bytesOrNull } from '../schema.ts';
 
 export const planRow = z.object({
   status: z.enum(planStatusIds).nullable().describe('In the plan. Null if it can stay, or without a plan.'),
   statusNote: z.string().nullable().describe('What is left to do or to know.'),
-  plannedRequestBytes: bytesOrNull.describe('Of one pod with its patch. Null without a patch.'),
+  plannedRequestBytes: bytesOrNull.describe(
+    'Of one pod with its patch, unless `sharedChangeBytes` is set. Null without a patch.',
+  ),
   plannedChangeBytes: bytesOrNull.describe(
     'What its patch adds for the most pods that it had at once in the last day; negative = freed.',
   ),
@@ -49,12 +51,19 @@ export const planTotals = z.object({
   addedBytes: z.number(),
   statuses: z.record(z.enum(planStatusIds), z.int()).describe('Workloads by status.'),
   shared: z
-    .object({ freedBytes: z.number(), addedBytes: z.number() })
+    .object({ freedBytes: z.number(), addedBytes: z.number(), patched: z.int() })
     .optional()
     .describe(
       'What the downloaded patches do, which give clusters with the same amounts their highest need. Only if that differs.',
     ),
 });
+
+/** In JSON, the first amounts are those of separate manifests. */
+export function totalsFields({ separate, statuses, ...patches }: PlanTotals): z.infer<typeof planTotals> {
+  const { patched, freedBytes, addedBytes } = patches;
+  const amounts = { patched, freedBytes, addedBytes };
+  return { ...(separate ?? amounts), statuses, ...(separate && { shared: amounts }) };
+}
 
 export const savingRows = z
   .array(
@@ -65,7 +74,13 @@ export const savingRows = z
       readyBytes: z.number().describe('The part of it that the patches free.'),
     }),
   )
-  .describe('The workloads whose request can be lowered, by what is in the way. Each is in one row.');
+  .describe(
+    'What lower requests can free. The row `ready` has what the patches free, and the others the rest.',
+  );
+
+export function savingFields(rows: readonly SavingRow[]): z.infer<typeof savingRows> {
+  return rows.map((row) => ({ ...row, readyBytes: row.reason === 'ready' ? row.bytes : 0 }));
+}
 
 export const gainRow = z.object({
   savingReason: z
@@ -86,13 +101,28 @@ export const gainRow = z.object({
   unprovenRequestBytes: z.number().optional().describe('Of one pod without earlier peaks. No patch sets it.'),
 });
 
-export function gainFields(
-  { saving, sharedChangeBytes }: Gain = {},
+/** It has a schema of its own, because new columns of a CSV come last. */
+export const sharedRow = z.object({
+  sharedRequestBytes: z
+    .number()
+    .optional()
+    .describe(
+      'Replaces `plannedRequestBytes` if `sharedChangeBytes` is set. Absent if the patches leave it out.',
+    ),
+});
+
+export function rowFields(
+  row: PlanRow,
   { heldCut }: Pick<PlanEntry, 'heldCut'> = {},
-): z.infer<typeof gainRow> {
+): z.infer<typeof gainRow> & z.infer<typeof sharedRow> {
+  const { patch, held } = row;
+  const savingBytes = freedByPatch(row) + (held?.bytes ?? 0);
   return {
-    ...(saving && { savingReason: saving.reason, savingBytes: saving.bytes }),
-    ...(sharedChangeBytes !== undefined && { sharedChangeBytes }),
+    ...(savingBytes > 0 && { savingReason: held?.reason ?? 'ready', savingBytes }),
+    ...(isSizedForOthers(row) && {
+      sharedChangeBytes: patch?.changeBytes ?? 0,
+      ...(patch && { sharedRequestBytes: patch.requestBytes }),
+    }),
     ...(heldCut && {
       earlierPeakBytes: heldCut.lookBack.peakBytes ?? 0,
       unprovenRequestBytes: heldCut.requestBytes,
@@ -100,11 +130,8 @@ export function gainFields(
   };
 }
 
-/** The totals of the snapshot's plan for these workloads. */
-export function totalsInPlan(
-  { plan, gains }: Snapshot,
-  workloads: readonly WorkloadSummary[],
-): PlanTotals | undefined {
-  const keys = workloads.map(({ workload }) => workloadKeyText(workload));
-  return plan && planTotalsOf(keys.map((key) => ({ ...gains?.get(key), entry: plan.get(key) })));
+/** @param cluster is set if the view, and so its patch file, is of that cluster alone. */
+export function rowIn({ planRows }: Snapshot, workload: WorkloadKey, cluster?: string): PlanRow {
+  const row = planRows?.get(workloadKeyText(workload)) ?? {};
+  return cluster === undefined ? row : (row.inOwnFile ?? row);
 }

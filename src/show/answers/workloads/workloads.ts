@@ -12,6 +12,7 @@ import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { decidingPeakOf, lastRunText } from '../../../explain/sizing/look-back-text.ts';
 import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { abstentionText, confidences } from '../../../explain/sizing/recommendation.ts';
+import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { plannedFindings } from '../../../plan/review/planned-findings.ts';
 import { dangerOf, reviewCapacity, type WorkloadReview } from '../../../plan/review/review.ts';
 import { sizingSettings } from '../../../plan/review/sizing-settings.ts';
@@ -21,6 +22,7 @@ import { urgencyOf } from '../../../plan/review/workload-findings.ts';
 import { noFacts } from '../../../plan/review/workload-sizing.ts';
 import { familyNameOf } from '../../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
+import type { PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import { ownerKeyText, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
@@ -33,12 +35,14 @@ import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten
 import {
   busierFields,
   busierRow,
-  gainFields,
   gainRow,
   planFields,
   planRow,
   planTotals,
-  totalsInPlan,
+  rowFields,
+  rowIn,
+  sharedRow,
+  totalsFields,
 } from './plan.ts';
 import { requestAdvice } from './request-advice.ts';
 import { type WorkloadFilter, workloadFilter } from './workload-filter.ts';
@@ -134,6 +138,7 @@ const workloadRow = z.object({
     .describe(
       'Each day of the look-back, oldest first. Only with the parameter workload, and if its earlier weeks were read.',
     ),
+  ...sharedRow.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
 
@@ -216,6 +221,7 @@ export function workloadListOf(
   const chosen = inScope.filter(matches.find((one) => inScope.some(one)) ?? (() => false));
   const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
     snapshot.plan?.get(workloadKeyText(workload));
+  const rowOf = ({ workload }: WorkloadSummary): PlanRow => rowIn(snapshot, workload, cluster ?? undefined);
   const workloads = chosen.map(({ summary, findings, amounts, pods }: Reviewed) => ({
     ...workloadFigures(summary, snapshot),
     ...standingFields(summary, pods, snapshot),
@@ -228,9 +234,14 @@ export function workloadListOf(
     alertCondition: conditionOf?.(summary),
     ...planFields(entryOf(summary)),
     ...busierFields(entryOf(summary)),
-    ...gainFields(snapshot.gains?.get(workloadKeyText(summary.workload)), entryOf(summary)),
+    ...rowFields(rowOf(summary), entryOf(summary)),
     ...(name !== undefined && summary.lookBack?.row && { dailyPeaks: dailyPeaksOf(summary) }),
   }));
+  // The runs of a family have its status and its patch, but only the family has a row.
+  const listedRowOf = (summary: WorkloadSummary): PlanRow =>
+    isRunOfFamily(summary)
+      ? rowOf({ ...summary, workload: summary.family ?? summary.workload })
+      : rowOf(summary);
   const namespaces = new Set(snapshot.workloads.map(({ workload }) => workload.namespace));
   const nodeFindings = nodes
     .filter((node) => !cluster || node.cluster === cluster)
@@ -240,10 +251,9 @@ export function workloadListOf(
   return {
     workloads,
     totals: totalsOf(workloads),
-    plan: totalsInPlan(
-      snapshot,
-      chosen.map(({ summary }) => summary),
-    ),
+    plan:
+      snapshot.plan &&
+      totalsFields(planTotalsOf([...new Set(chosen.map(({ summary }) => listedRowOf(summary)))])),
     nearestNamespace:
       !namespace || namespaces.has(namespace) ? undefined : nearestName(namespace, [...namespaces]),
     nodeFindings: sortBy(nodeFindings, urgencyOf),

@@ -11,18 +11,25 @@ import type { ScopedReview } from '../../../plan/review/choice.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import { boundsExceededByReview } from '../../../plan/review/raises.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
-import { gainsOf } from '../../../plan/review/savings.ts';
 import { amountsOf, limitToRaiseOf } from '../../../plan/review/workload-amounts.ts';
 import type { LookBack } from '../../../rank/cluster/workloads/workload-figures.ts';
 import { factRows } from '../../../rank/inputs/facts/rows.ts';
 import { earliestRank } from '../../../rank/ranking/workload-standings.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { clusterField } from '../../answers/schema.ts';
-import { busierFields, busierRow, gainFields, gainRow, planFields } from '../../answers/workloads/plan.ts';
+import {
+  busierFields,
+  busierRow,
+  gainRow,
+  planFields,
+  rowFields,
+  savingFields,
+  sharedRow,
+} from '../../answers/workloads/plan.ts';
 import { firstChanges } from '../../report/first-changes.ts';
 import { costsOf, groupTotals, plannedAmounts } from '../../report/group-totals.ts';
 import type { Report } from '../../report/report.ts';
-import { reviewTotals, savingRowsIn } from '../../report/scope.ts';
+import { reviewTotals, savingRowsIn, shownRow } from '../../report/scope.ts';
 import { findingsOf } from '../../report/text.ts';
 import { windowEventsOf } from '../../report/window-events.ts';
 import { csvText } from '../terminal/output.ts';
@@ -69,10 +76,6 @@ function lookBackFields({ days, peakBytes, atMs }: LookBack): {
   return { days, peakBytes: peakBytes ?? null, peakDate: atMs === undefined ? null : formatDate(atMs) };
 }
 
-function gainFieldsOf(one: WorkloadReview, review: ScopedReview): ReturnType<typeof gainFields> {
-  return review.source === 'snapshot' ? {} : gainFields(gainsOf(review).get(one), entryOf(one, review));
-}
-
 export function reviewDocument(review: Report, evaluatedAtMs: number) {
   const { source, workloads, nodes, cluster, gaps, findingGaps, failures = [], price, teamOf } = review;
   const totals = reviewTotals(review);
@@ -83,7 +86,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
     filters: review.filters ?? null,
     totals,
     plan: plannedAmounts(review),
-    savings: savingRowsIn(review),
+    savings: savingFields(savingRowsIn(review)),
     gaps: [...gaps, ...findingGaps, ...failures],
     facts: review.unchecked ? factRows(review.unchecked) : null,
     exceededBounds: boundsExceededByReview(review),
@@ -122,7 +125,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       killFixRequestBytes: entryOf(one, review)?.killFix?.requestBytes ?? null,
       lookBack: one.lookBack ? lookBackFields(one.lookBack) : null,
       ...busierFields(entryOf(one, review)),
-      ...gainFieldsOf(one, review),
+      ...rowFields(shownRow(one, review), entryOf(one, review)),
       dailyPeaks: one.lookBack?.row ? dailyPeaksOf(one) : null,
     })),
   };
@@ -154,6 +157,7 @@ export function reviewCsv(
       ...Object.keys(busierRow.shape),
       ...Object.keys(gainRow.shape),
       'rankIsLowerBound',
+      ...Object.keys(sharedRow.shape),
     ],
     workloads.map((one) => ({
       source,
@@ -168,7 +172,7 @@ export function reviewCsv(
       team: teamOf?.(one.workload) ?? null,
       pool: [...new Set(one.pods.flatMap((pod) => poolOf.get(pod) ?? []))].sort(compareText).join(' '),
       ...busierFields(entryOf(one, review)),
-      ...gainFieldsOf(one, review),
+      ...rowFields(shownRow(one, review), entryOf(one, review)),
     })),
   );
 }

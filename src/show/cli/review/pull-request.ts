@@ -1,6 +1,6 @@
 /** The text of the pull request that `review --write` prepares, in Markdown. */
 
-import { formatMebibytes } from '../../../base/foundation/byte-text.ts';
+import { formatMebibytes, readableBytes } from '../../../base/foundation/byte-text.ts';
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences, windowName } from '../../../base/foundation/words.ts';
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
@@ -15,6 +15,7 @@ import {
   clusterNameOf,
   clusterNames,
   decisionIn,
+  type Fleet,
   type FleetPlan,
   nameInFleet,
 } from '../../../plan/review/fleet-plan.ts';
@@ -22,8 +23,11 @@ import { keptLimitText } from '../../../plan/review/kill-findings.ts';
 import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { planOf } from '../../../plan/review/plan.ts';
 import { restartNotes } from '../../../plan/review/plan-notes.ts';
+import { rowOf, withEdit } from '../../../plan/review/plan-rows.ts';
+import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
-import type { SavingRow } from '../../../plan/review/saving-table.ts';
+import { savingRowsOf } from '../../../plan/review/saving-table.ts';
+import type { NewAmount, PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { onlyKernelKills } from '../../../rank/ranking/memory-eviction.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -31,7 +35,6 @@ import { rolloutRemarks } from '../../report/change-list.ts';
 import { coveredText } from '../../report/earlier-weeks.ts';
 import { comparedNotes } from '../../report/patch.ts';
 import { changeNotes, isInTitle, riskNotes, titleOfChange } from '../../report/patch-notes.ts';
-import { sumsOf } from '../../report/text.ts';
 import { uncheckedNote } from '../../report/unchecked.ts';
 import { workloadOf } from '../../report/window-events.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
@@ -48,8 +51,8 @@ interface PullRequest {
   readonly evictions: EvictionHistory | undefined;
   /** The changes that are needed and not written, worst first. */
   readonly leftOver: readonly string[];
-  /** Where the unused memory is, with the edits of this repository. */
-  readonly savings: readonly SavingRow[];
+  /** The plan that judges each cluster by itself. */
+  readonly apart: Fleet;
   readonly setting: SettingProposal | undefined;
   /** What is wrong with the user's setting. */
   readonly mistakes: readonly string[];
@@ -105,8 +108,9 @@ export function pullRequestText(request: PullRequest): string {
   const time = new Date(snapshot.evaluatedAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const measured =
     clusters.length > 0 ? `, measured in ${escapeMarkdown(enumerate(clusters, Infinity))}` : '';
+  const planRows = editedRows(request);
   const blocks = [
-    ...benefitOf(edited, snapshot.nodes),
+    ...benefitOf(edited, planRows, snapshot.nodes),
     markdownTable(
       columnsFor(request, clusters.length > 0).filter(({ text }) => changes.some(text)),
       changes,
@@ -119,13 +123,30 @@ export function pullRequestText(request: PullRequest): string {
       request.evictions === undefined && 'Evictions are unknown.',
     ).join(' '),
     escapeMarkdown(uncheckedNote(plan.chosen) ?? ''),
-    ...savingBlocks(request.savings).map((lines) => lines.join('\n')),
+    ...savingBlocks(savingRowsOf(planRows)).map((lines) => lines.join('\n')),
     ...(clusters.length > 1 ? ['## Edited files', filesTable(request)] : []),
     ...sentences(rest.length > 0 && '## Not in this pull request'),
     ...rest,
     ...workloads.flatMap((proposals) => sectionsOf(proposals, request)),
   ];
   return joined(blocks);
+}
+
+/** Returns the rows of the chosen workloads, and of the other clusters that deploy an edited file. */
+function editedRows({ edited, apart, plan }: PullRequest): readonly PlanRow[] {
+  const edits = new Map(
+    edited.flatMap((one) => one.together.map((change) => [change.review, amountOf({ ...one, change })])),
+  );
+  const { workloads, matching = workloads } = apart.chosen;
+  return [...new Set([...matching, ...edits.keys()])].map((one) =>
+    withEdit(rowOf(one, apart, plan), edits.get(one)),
+  );
+}
+
+function amountOf(edit: Proposal): NewAmount {
+  const { review, newRequestBytes } = edit.change;
+  const change = { changeBytes: requestChangeOf(edit), isIdleAllDay: isIdleAllDay(review) };
+  return { requestBytes: newRequestBytes, changeBytes: totaledBytes(change) };
 }
 
 const isCut = ({ requestBytes, newRequestBytes }: ReviewPatch): boolean => newRequestBytes < requestBytes;
@@ -284,13 +305,14 @@ function columnsFor({ plan, edited }: PullRequest, hasClusters: boolean): readon
 }
 
 /** The title and the first paragraph. */
-function benefitOf(proposals: readonly Proposal[], nodes: Snapshot['nodes']): readonly string[] {
+function benefitOf(
+  proposals: readonly Proposal[],
+  rows: readonly PlanRow[],
+  nodes: Snapshot['nodes'],
+): readonly string[] {
   const edited = proposals.flatMap((one) => one.together.map((change) => ({ ...one, change })));
   const workloadsIn = (some: readonly Proposal[]): string => count(byWorkload(some).size, 'workload');
-  const amounts = edited.map((one) =>
-    totaledBytes({ changeBytes: requestChangeOf(one), isIdleAllDay: isIdleAllDay(one.change.review) }),
-  );
-  const { freed, added } = sumsOf(amounts);
+  const { freedBytes, addedBytes } = planTotalsOf(rows);
   const [raised, lowered] = [
     edited.filter((one) => requestChangeOf(one) > 0),
     edited.filter((one) => requestChangeOf(one) < 0),
@@ -303,8 +325,8 @@ function benefitOf(proposals: readonly Proposal[], nodes: Snapshot['nodes']): re
   const verb =
     raised.length === edited.length ? 'Raise' : lowered.length === edited.length ? 'Lower' : 'Change';
   const sums = sentences(
-    raised.length > 0 && `add ${added}`,
-    amounts.some((bytes) => bytes < 0) && `free ${freed}`,
+    raised.length > 0 && `add ${readableBytes(addedBytes)}`,
+    freedBytes > 0 && `free ${readableBytes(freedBytes)}`,
   );
   const title = `${verb} the memory of ${workloadsIn(edited)}${sums.length > 0 ? `: ${sums.join(', ')}` : ''}`;
   const effects = sentences(

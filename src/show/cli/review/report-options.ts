@@ -9,6 +9,7 @@ import { enumerate } from '../../../base/foundation/words.ts';
 import { currentContext } from '../../../base/kubernetes/kubectl-classes.ts';
 import type { ScopedReview, TeamLookup } from '../../../plan/review/choice.ts';
 import { planEntries, planOf } from '../../../plan/review/plan.ts';
+import { rowsByKey, rowsOf } from '../../../plan/review/plan-rows.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { readReportFacts } from '../../../sources/review/report-facts.ts';
@@ -101,7 +102,11 @@ export async function loadReport(
       ? undefined
       : await withBackend(source, context, (backend) =>
           readReportFacts(
-            { ...withChangedTemplates(snapshot, review), plan: planEntries(planOf(review)) },
+            {
+              ...withChangedTemplates(snapshot, review),
+              plan: planEntries(planOf(review)),
+              planRows: rowsByKey(rowsOf(review)),
+            },
             backend,
             week,
           ),

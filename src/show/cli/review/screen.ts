@@ -24,7 +24,7 @@ import { raiseLimitsText } from '../../report/limit-flags.ts';
 import { headlineOf } from '../../report/plan-section.ts';
 import type { Report } from '../../report/report.ts';
 import { bindingText, priceOfRequests } from '../../report/savings.ts';
-import { plannedTotals, reviewTotals, savingRowsIn } from '../../report/scope.ts';
+import { plannedTotals, reviewTotals, savingRowsIn, shownRow } from '../../report/scope.ts';
 import { shortNameOf, shortRatioText } from '../../report/text.ts';
 import { uncheckedLine } from '../../report/unchecked.ts';
 import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
@@ -105,7 +105,9 @@ export function listsAllChanges({ source }: Report, { isVerbose, isWide }: Layou
 function applyLines(report: Report, command: string | undefined, layout: Layout): Block {
   const flags = sentences(raiseLimitsText(report));
   if (command === undefined) return flags.flatMap((text) => field('note', text, layout));
-  if (!plannedTotals(report)?.patched && flags.length === 0) return [];
+  const totals = plannedTotals(report);
+  // The repository may have separate manifests.
+  if (!totals?.patched && !totals?.separate?.patched && flags.length === 0) return [];
   return [...commandField('apply', command, layout), ...flags.flatMap((text) => field('', text, layout))];
 }
 
@@ -144,7 +146,7 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
 /** Returns what the patches add to the requests of the pods that run now. */
 function changeNowBytes(report: Report): number {
   return (report.matching ?? report.workloads).reduce(
-    (sum, one) => sum + ((entryOf(one, report)?.changeBytes ?? 0) * one.replicas) / countedPods(one),
+    (sum, one) => sum + ((shownRow(one, report).patch?.changeBytes ?? 0) * one.replicas) / countedPods(one),
     0,
   );
 }

@@ -7,7 +7,6 @@ import { entryOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { nameOf } from '../../../plan/review/review.ts';
 import { type SavingRow, savingColumns, savingTable } from '../../../plan/review/saving-table.ts';
-import { gainsOf } from '../../../plan/review/savings.ts';
 import { poolTable, tableNotes } from '../../answers/pools/pool-table.ts';
 import { summaryLines } from '../../answers/pools/pool-wording.ts';
 import { inWindow, isQuietAddOn } from '../../report/change-list.ts';
@@ -26,7 +25,7 @@ import { periodText, reviewTitle } from '../../report/heading.ts';
 import { notReadySection } from '../../report/plan-section.ts';
 import { openingCapacity, type Report, removalNotes, type Section } from '../../report/report.ts';
 import { bindingText } from '../../report/savings.ts';
-import { savingRowsIn } from '../../report/scope.ts';
+import { savingRowsIn, shownRow } from '../../report/scope.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
 import { windowSection } from '../../report/window-events.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
@@ -150,7 +149,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     : [...detailColumns, 'OOM kills'];
   const columns = columnsOf(report).filter(({ title }) => !isShort || !omitted.includes(title));
   const listed = report.workloads.filter(
-    (one) => !isShort || entryOf(one, report) || one.oomKills || gainsOf(report).has(one),
+    (one) => !isShort || entryOf(one, report) || one.oomKills || shownRow(one, report).held,
   );
   const rest = report.workloads.length - listed.length;
   const unlisted =

@@ -7,7 +7,6 @@ import { openSelector } from '../../../base/config/cluster-selector.ts';
 import { UsageError } from '../../../base/foundation/errors.ts';
 import { describeFileFailure } from '../../../base/foundation/files.ts';
 import { withCleanup } from '../../../base/foundation/scratch-folder.ts';
-import { finishAtOnce } from '../../../base/foundation/steps.ts';
 import { printable } from '../../../base/foundation/text.ts';
 import { count, enumerate } from '../../../base/foundation/words.ts';
 import { PrometheusError } from '../../../base/prometheus/failures.ts';
@@ -19,7 +18,6 @@ import { allWorkloads, clusterNames, type Fleet } from '../../../plan/review/fle
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
-import { gainsUnder } from '../../../plan/review/savings.ts';
 import type { ReviewFacts } from '../../../plan/review/workload-sizing.ts';
 import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
@@ -33,7 +31,6 @@ import { patchSections } from '../../report/patch.ts';
 import { patchFolder } from '../../report/patch-folder.ts';
 import { cautionNotes } from '../../report/patch-omissions.ts';
 import { notReadyGroups } from '../../report/plan-section.ts';
-import { savingRowsIn } from '../../report/scope.ts';
 import { type CommandContext, CommandError } from '../options/command-context.ts';
 import { sourceContext } from '../reading/load-source.ts';
 import { dataFormats, type OutputOptions, print } from '../terminal/output.ts';
@@ -195,7 +192,7 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
       edited,
       evictions,
       leftOver: leftOverLines(sought, plan),
-      savings: savingRowsIn(fleet.chosen, finishAtOnce(gainsUnder(plan, fleet.chosen))),
+      apart: fleet,
       setting,
       mistakes,
     });

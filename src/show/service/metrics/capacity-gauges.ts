@@ -1,6 +1,5 @@
 /** The few sums that the Capacity dashboard reads. */
 
-import { totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import {
   type ClusterCapacity,
@@ -8,10 +7,11 @@ import {
   type PoolCapacity,
   type Removal,
 } from '../../../rank/cluster/pools/pool-figures.ts';
+import { freedByPatch } from '../../../rank/cluster/workloads/plan-row.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
-import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isRunOfFamily } from '../../../rank/ranking/workload-size.ts';
+import { rowIn } from '../../answers/workloads/plan.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
 const cluster = gaugesOf<ClusterCapacity>();
@@ -175,8 +175,7 @@ export function namespaceFits(snapshot: Snapshot): readonly NamespaceFit[] {
     fit[requestBytes > peakBytes ? 'unusedBytes' : 'missingBytes'] +=
       replicas * Math.abs(requestBytes - peakBytes);
     if (snapshot.plan === undefined || isRunOfFamily(summary)) continue;
-    const entry = snapshot.plan.get(workloadKeyText(workload));
-    fit.freedBytes = (fit.freedBytes ?? 0) + Math.max(0, entry ? -totaledBytes(entry) : 0);
+    fit.freedBytes = (fit.freedBytes ?? 0) + freedByPatch(rowIn(snapshot, workload));
   }
   return [...fits.values()];
 }
@@ -193,7 +192,7 @@ export const namespaceGauges = {
   namespaceFreed: ofNamespace({
     name: 'evictrank_namespace_plan_freed_bytes',
     labels: ['team'],
-    help: 'Memory that the lower requests of the plan free. It is less than the unused memory, because requests keep a margin, and some cannot be lowered safely.',
+    help: 'Memory that the patches of the plan free. It is less than the unused memory, because requests keep a margin, and some cannot be lowered safely.',
     samples: ({ freedBytes, team }, add) => add(freedBytes, team),
   }),
   namespaceMissing: ofNamespace({

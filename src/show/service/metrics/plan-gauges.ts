@@ -105,7 +105,7 @@ export const planGauges = {
   }),
   workloadPlanChange: workload({
     name: 'evictrank_workload_plan_change_bytes',
-    help: "Memory that the review's patch adds to the requests of the most pods that the workload had at once in the last day; negative if it frees memory. A lower request counts as 0 if it had no pod in that day, or has stopped for good. Absent without a patch. The sums equal the totals of the review.",
+    help: "Memory that the review's patch adds to the requests of the most pods that the workload had at once in the last day; negative if it frees memory. A lower request counts as 0 if it had no pod in that day, or has stopped for good. Absent without a patch. The sums equal the totals of the review, except where evictrank_workload_shared_change_bytes replaces it.",
     samples: ({ entry, summary }, add) =>
       entry?.requestBytes !== undefined && !isRunOfFamily(summary) && add(totaledBytes(entry)),
   }),

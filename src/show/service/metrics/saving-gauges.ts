@@ -1,7 +1,7 @@
-/** Where the unused memory is. Workloads whose request can't be lowered have no series. */
+/** Where the unused memory is, and what the patches for several clusters do. */
 
 import { savingReasonIds } from '../../../plan/review/saving-table.ts';
-import type { Saving } from '../../../rank/cluster/workloads/savings.ts';
+import { isSizedForOthers, type PlanRow, savingsOf } from '../../../rank/cluster/workloads/plan-row.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isRunOfFamily, type WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
@@ -9,13 +9,13 @@ import { gaugesOf } from './gauge.ts';
 
 interface SavingWorkload {
   readonly summary: WorkloadSummary;
-  readonly saving: Saving;
+  readonly row: PlanRow;
 }
 
-export function savingWorkloads({ workloads, gains }: Snapshot): readonly SavingWorkload[] {
+export function savingWorkloads({ workloads, planRows }: Snapshot): readonly SavingWorkload[] {
   return workloads.flatMap((summary) => {
-    const saving = gains?.get(workloadKeyText(summary.workload))?.saving;
-    return saving === undefined || isRunOfFamily(summary) ? [] : { summary, saving };
+    const row = planRows?.get(workloadKeyText(summary.workload));
+    return row === undefined || isRunOfFamily(summary) ? [] : { summary, row };
   });
 }
 
@@ -25,13 +25,20 @@ export const savingGauges = {
   workloadSaving: workload({
     name: 'evictrank_workload_saving_bytes',
     labels: ['reason'],
-    help: `Memory that a lower request would free in all pods of the workload, if nothing were in its way. The reason says what is: ${savingReasonIds.join(', ')}. The sums equal the table of the review.`,
-    samples: ({ saving }, add) => add(saving.bytes, saving.reason),
+    help: `Memory that a lower request would free in all pods of the workload, by what is in its way: ${savingReasonIds.join(', ')}. The part that its patch frees is ready, and the rest has one other reason. The sums equal the table of the review.`,
+    samples({ row }, add) {
+      for (const { bytes, reason } of savingsOf(row)) add(bytes, reason);
+    },
+  }),
+  workloadSharedChange: workload({
+    name: 'evictrank_workload_shared_change_bytes',
+    help: 'Replaces evictrank_workload_plan_change_bytes in the patch file of several clusters, which is sized for all that may share a manifest. Only if that differs.',
+    samples: ({ row }, add) => isSizedForOthers(row) && add(row.patch?.changeBytes ?? 0),
   }),
   workloadEarlierPeak: workload({
     name: 'evictrank_workload_earlier_peak_bytes',
     help: 'Highest working set of a pod before the window. Only if it holds back a lower request that would be worth a restart.',
-    samples: ({ summary, saving }, add) =>
-      saving.reason === 'earlier_peak' && add(summary.lookBack?.peakBytes),
+    samples: ({ summary, row }, add) =>
+      row.held?.reason === 'earlier_peak' && add(summary.lookBack?.peakBytes),
   }),
 } as const;

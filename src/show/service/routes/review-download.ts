@@ -1,13 +1,16 @@
 /** The report and the patches of `evictrank review`, from the history that the service already has. */
 
+import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { describeError, NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { finishInTurns } from '../../../base/foundation/steps.ts';
+import { sentences } from '../../../base/foundation/words.ts';
 import { chooseWorkloads, type ScopedReview } from '../../../plan/review/choice.ts';
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
 import { reviewCapacity } from '../../../plan/review/review.ts';
 import { sizingSettings } from '../../../plan/review/sizing-settings.ts';
 import { fileNameIn } from '../../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
+import type { PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster } from '../../../rank/inputs/queries/scope.ts';
@@ -22,7 +25,10 @@ import { readReportFacts } from '../../../sources/review/report-facts.ts';
 import { readReviewFacts } from '../../../sources/review/review.ts';
 import { selectionOf } from '../../../sources/workloads/other-clusters.ts';
 import { readSharers } from '../../../sources/workloads/shared-cuts.ts';
-import { reviewPatches } from '../../report/patch.ts';
+import { rowIn } from '../../answers/workloads/plan.ts';
+import { patchSections } from '../../report/patch.ts';
+import { patchFile } from '../../report/patch-file.ts';
+import { plannedTotals } from '../../report/scope.ts';
 import { tradeOffInSteps } from '../../report/trade-off.ts';
 import { HttpProblem } from '../shared/problem-details.ts';
 import { countsOf } from '../shared/refresh-state.ts';
@@ -101,11 +107,12 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     top: undefined,
   } as const;
   const chosen = chooseWorkloads(review, choice, facts.waitingPods);
+  const shownRowOf = whole.planRows && ((workload: WorkloadKey): PlanRow => rowIn(whole, workload, cluster));
   if (format === 'patch') {
     const workloads = chosen.workloads.filter(
       ({ workload }) => workload.cluster === (cluster ?? workload.cluster),
     );
-    return await patchesOf({ ...chosen, workloads, matching: workloads }, snapshot, backend);
+    return await patchesOf({ ...chosen, workloads, matching: workloads, shownRowOf }, snapshot, backend);
   }
   const week = await readReportFacts(withoutPartialPools(snapshot), backend);
   if (week.failures.length > 0 && (week.evictions === undefined || week.capacity.length === 0))
@@ -113,6 +120,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
   const report = {
     ...chosen,
     ...week,
+    shownRowOf,
     kills: history.kills?.filter(({ owner }) => owner.cluster === (cluster ?? owner.cluster)),
     windowSeconds: snapshot.windowSeconds,
     tradeOff: await finishInTurns(tradeOffInSteps(chosen, snapshot)),
@@ -138,10 +146,17 @@ function busierClustersOf({ plan }: Snapshot): Snapshot['namesakes'] {
 /** The service has no history of the clusters outside its selector, so it lowers no workload that also runs there. */
 async function patchesOf(chosen: ScopedReview, snapshot: Snapshot, backend: Backend): Promise<string> {
   const { selector, cluster, measured } = selectionOf(backend, snapshot, true);
-  if (selector === undefined || measured.length === 0) return reviewPatches(chosen, { cluster });
   const changes = planPatchSet(chosen).accepted;
-  const { unreadOf, idleOf } = await readSharers({ selector, measured, snapshot, changes }, backend);
-  return reviewPatches(chosen, { cluster, unreadOf, idleOf });
+  const { unreadOf, idleOf } =
+    selector && measured.length > 0
+      ? await readSharers({ selector, measured, snapshot, changes }, backend)
+      : {};
+  const { head, sections, totals } = patchSections(chosen, { cluster, unreadOf, idleOf });
+  const shownBytes = (chosen.shownRowOf && plannedTotals(chosen)?.freedBytes) ?? 0;
+  const shortfall =
+    totals.freedBytes < shownBytes &&
+    `This file frees less than the ${readableBytes(shownBytes)} that the page shows. It was checked just now, without the patches of other workloads, and against all clusters in Prometheus. Its comments say what is left out.`;
+  return patchFile(sentences(shortfall, ...head), sections);
 }
 
 /** A saved file looks complete, and patches without their data would read as "nothing to change". */

@@ -1,5 +1,4 @@
 import type { JSX } from 'preact';
-import { planHeadline } from '../../../plan/review/plan-totals.ts';
 import type { PoolList } from '../../answers/pools/pools.ts';
 import { teamColumns, teamTitle } from '../../answers/pools/team-table.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
@@ -34,7 +33,7 @@ export function CapacityPage({ address }: { readonly address: Address }): JSX.El
             <>
               {summary && <p class="lead">{summary}</p>}
               <Pools clusters={capacity} nodesAddress={nodesAddress} />
-              {plan && <p class="lead">{planHeadline(plan, plan.workloads)}</p>}
+              {plan && <p class="lead">{plan.headline}</p>}
               {plan && <Savings rows={plan.savings} />}
             </>
           ) : (

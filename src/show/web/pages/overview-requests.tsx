@@ -6,7 +6,6 @@ import { sentences } from '../../../base/foundation/words.ts';
 import { noEffectText } from '../../../explain/advice/words/no-threshold.ts';
 import { unlistedText } from '../../../explain/advice/words/ratio-wording.ts';
 import { overRequestSentence } from '../../../explain/advice/words/wording.ts';
-import { planHeadline } from '../../../plan/review/plan-totals.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
 import type { NodeRow } from '../../answers/nodes/nodes.ts';
 import type { PoolList } from '../../answers/pools/pools.ts';
@@ -40,9 +39,7 @@ function podsLine(nodes: RequestsProps['nodes']): string {
 
 function planLine({ data, error }: Resource<PoolList>): string {
   if (data === undefined && error === undefined) return '…';
-  return data?.plan
-    ? planHeadline(data.plan, data.plan.workloads)
-    : 'The requests to change are not known yet.';
+  return data?.plan?.headline ?? 'The requests to change are not known yet.';
 }
 
 function capacityLine({ data, error }: Resource<PoolList>): string {

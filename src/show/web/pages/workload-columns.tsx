@@ -3,6 +3,7 @@ import { capitalized, count, sentences } from '../../../base/foundation/words.ts
 import { requestRatioText } from '../../../explain/advice/words/ratio-wording.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
 import { noteWithCommand, planStatusIds, statusName } from '../../../explain/sizing/plan-entry.ts';
+import { isSizedForOthers, type PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { formatAddress } from '../address.ts';
 import { AlertMark } from '../parts/alert-mark.tsx';
@@ -11,6 +12,7 @@ import { UsageBar } from '../parts/bars.tsx';
 import { sentence } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
+import { planRowOf } from '../parts/workload-totals.ts';
 import { standingColumns } from './standing-columns.tsx';
 
 function Findings({ row }: { readonly row: WorkloadRow }) {
@@ -58,15 +60,26 @@ function beyondPatchText({
   return !statusNote?.includes(amount) && `The advised request is ${amount}.`;
 }
 
+/** Says why the patch differs from the workload's own amount, and names that. */
+function sharingText(row: PlanRow, busier = 'other clusters'): string | false {
+  if (!isSizedForOthers(row)) return false;
+  const effect = row.patch ? 'Its patch is also sized for' : 'It has no patch that also fits';
+  const alone = row.own ? `get ${formatMebibytes(row.own.requestBytes)}` : 'get no patch';
+  return `${effect} ${busier}, which may share its manifest. With a manifest of its own, it would ${alone}.`;
+}
+
 /** The status in the plan with its reason, then the findings. Growth is both a status and a finding, and is shown once. */
 function Status({ row }: { readonly row: WorkloadRow }) {
-  const { status, statusNote, plannedRequestBytes, requestBytes, findings } = row;
+  const { statusNote, requestBytes, findings } = row;
+  const planned = planRowOf(row);
+  const { own, patch = own } = planned;
+  const status = row.status ?? (patch ? 'ready' : null);
   const growth = status === 'fix_the_code' ? findings.find(({ id }) => id === 'leak_trend') : undefined;
   const note = growth ? `${growth.numbers}. ${capitalized(growth.remedy)}` : statusNote;
   const notes = sentences(
     note !== null && sentence(noteWithCommand(note).replace(/\.$/, '')),
     beyondPatchText(row),
-    row.busierClusterNote,
+    sharingText(planned, row.busierCluster) || row.busierClusterNote,
   );
   const others = findings.filter((finding) => finding !== growth);
   return (
@@ -74,7 +87,7 @@ function Status({ row }: { readonly row: WorkloadRow }) {
       {status !== null && (
         <div>
           <strong>
-            {statusName({ status, changeBytes: (plannedRequestBytes ?? Infinity) - (requestBytes ?? 0) })}
+            {statusName({ status, changeBytes: (patch?.requestBytes ?? Infinity) - (requestBytes ?? 0) })}
           </strong>
           <span class="small">{notes.join(' ')}</span>
         </div>
@@ -127,21 +140,22 @@ export const workloadColumns: readonly Column<WorkloadRow>[] = [
     label: 'New request',
     kind: 'number',
     width: '96px',
-    value: (row) => row.plannedRequestBytes,
-    cell: ({ plannedRequestBytes: bytes, isPlanPending }) =>
-      bytes === null ? (
-        <Unknown text={isPlanPending ? 'no plan yet' : 'no patch'} />
-      ) : (
-        <strong>{formatMebibytes(bytes)}</strong>
-      ),
+    value: (row) => planRowOf(row).patch?.requestBytes ?? null,
+    cell(row) {
+      const { patch } = planRowOf(row);
+      if (patch === undefined) return <Unknown text={row.isPlanPending ? 'no plan yet' : 'no patch'} />;
+      return <strong>{formatMebibytes(patch.requestBytes)}</strong>;
+    },
   },
   {
     label: 'Total change',
     kind: 'number',
     width: '88px',
-    value: (row) => row.plannedChangeBytes || null,
-    cell: ({ plannedChangeBytes: bytes }) =>
-      bytes ? <Bytes value={bytes} format={changeText} /> : <Unknown text="no change" />,
+    value: (row) => planRowOf(row).patch?.changeBytes || null,
+    cell(row) {
+      const bytes = planRowOf(row).patch?.changeBytes;
+      return bytes ? <Bytes value={bytes} format={changeText} /> : <Unknown text="no change" />;
+    },
   },
   {
     label: 'Status',

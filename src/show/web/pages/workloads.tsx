@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { count } from '../../../base/foundation/words.ts';
-import { planHeadline } from '../../../plan/review/plan-totals.ts';
-import { totalsOf, withPatches } from '../../../plan/review/totals.ts';
+import { separateText } from '../../../plan/review/plan-totals.ts';
+import { totalsOf, withPlan } from '../../../plan/review/totals.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
 import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
@@ -68,12 +68,13 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
   const pathOf = (format: string): string => apiPath(['workloads'], { format, include: 'idle', ...filter });
   const hasPlan = list.plan !== null;
   const plan = hasPlan ? planOfRows(rows) : undefined;
+  const separate = plan && separateText(plan);
   const idle = rows.filter(({ replicas }) => replicas === 0).length;
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
-      {rows.length > 0 && <TotalFigures totals={withPatches(totalsOf(rows), plan)} isPlan={hasPlan} />}
-      {plan?.shared && <p>{planHeadline(plan, rows.length)}</p>}
+      {rows.length > 0 && <TotalFigures totals={withPlan(totalsOf(rows), plan)} isPlan={hasPlan} />}
+      {separate && <p>{separate}</p>}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
         <SearchField label="Filter by name or deploy/name" address={address} />

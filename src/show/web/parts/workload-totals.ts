@@ -1,21 +1,24 @@
 /** Sums of the API's workloads, as the review makes them. */
 
 import { type PlanTotals, planTotalsOf } from '../../../plan/review/plan-totals.ts';
-import { totalsOf, withPatches } from '../../../plan/review/totals.ts';
+import { totalsOf, withPlan } from '../../../plan/review/totals.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
+import type { NewAmount, PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import { mostFreedFirst, type TeamRow } from '../../answers/pools/team-table.ts';
 import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 
+/** Reads the plan's row from the fields of the API. */
+export function planRowOf(row: WorkloadRow): PlanRow {
+  const { status, busierCluster, sharedChangeBytes } = row;
+  const amountOf = (requestBytes?: number | null, changeBytes?: number | null): NewAmount | undefined =>
+    typeof requestBytes === 'number' ? { requestBytes, changeBytes: changeBytes ?? 0 } : undefined;
+  const own = amountOf(row.plannedRequestBytes, row.plannedChangeBytes);
+  const patch = sharedChangeBytes === undefined ? own : amountOf(row.sharedRequestBytes, sharedChangeBytes);
+  return { status: status ?? undefined, own, patch, busierCluster };
+}
+
 export function planOfRows(rows: readonly WorkloadRow[]): PlanTotals {
-  return planTotalsOf(
-    rows.map(({ status, plannedRequestBytes, plannedChangeBytes, sharedChangeBytes }) => ({
-      entry:
-        status === null
-          ? undefined
-          : { status, requestBytes: plannedRequestBytes ?? undefined, changeBytes: plannedChangeBytes ?? 0 },
-      sharedChangeBytes,
-    })),
-  );
+  return planTotalsOf(rows.map(planRowOf));
 }
 
 export interface WorkloadGroup extends TeamRow {
@@ -31,7 +34,7 @@ export function workloadGroups(rows: readonly WorkloadRow[], hasTeams: boolean):
       name: name || null,
       members,
       allWorkloads: members.length,
-      ...withPatches(totalsOf(members), planOfRows(members)),
+      ...withPlan(totalsOf(members), planOfRows(members)),
     })),
   );
 }

@@ -69,6 +69,8 @@ export interface SettingSources {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Text of the YAML settings file, keyed by flag name. */
   readonly fileText?: string;
+  /** The name of that file, unless it is a pipe. */
+  readonly fileName?: string;
 }
 
 export interface Combination<Table extends OptionTable> {

@@ -237,7 +237,7 @@ export const options = {
   }),
 } as const satisfies OptionTable;
 
-export type Config = Settings<typeof options>;
+export type Config = Settings<typeof options> & { readonly settingsFile?: string };
 
 const combinations: readonly Combination<typeof options>[] = [
   ...prometheusCombinations,
@@ -249,5 +249,6 @@ const combinations: readonly Combination<typeof options>[] = [
 
 /** Loads the settings of the service. @throws ConfigError with every problem. */
 export function loadConfig(sources: SettingSources): Config {
-  return loadSettings(options, sources, combinations);
+  const settings = loadSettings(options, sources, combinations);
+  return sources.fileName ? { ...settings, settingsFile: sources.fileName } : settings;
 }

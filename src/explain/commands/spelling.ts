@@ -11,7 +11,7 @@ type RunOptions = Pick<Snapshot, 'kubectlFlags' | 'ownFlags'>;
 
 /** What was read. A target that is a snapshot also tells which clusters it has. */
 export type Target = RunOptions &
-  Partial<Pick<Snapshot, 'sourceKind' | 'workloads' | 'storeLagSeconds' | 'nodes'>>;
+  Partial<Pick<Snapshot, 'sourceKind' | 'workloads' | 'storeLagSeconds' | 'nodes' | 'settingsFile'>>;
 
 interface OfCluster {
   readonly cluster?: string | undefined;

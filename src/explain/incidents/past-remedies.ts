@@ -34,11 +34,11 @@ import { type Change, otherPriorities, proposeChanges } from '../advice/remedies
 import { systemRemedy } from '../advice/words/kill-wording.ts';
 import { priorityStep } from '../advice/words/uncertain-rank.ts';
 import type { Target } from '../commands/spelling.ts';
+import { decide, doubtsPeak } from '../decisions/decide.ts';
+import { choiceText } from '../decisions/decision-text.ts';
 import { growthAdvice } from '../sizing/growth-text.ts';
 import { coversDay } from '../sizing/hourly-peaks.ts';
 import { largeRaiseOf } from '../sizing/large-raise.ts';
-import { ownerQuestion, runawayStep, stepText } from '../sizing/owner-question.ts';
-import { noteSentence } from '../sizing/plan-entry.ts';
 import { dueRaiseBytes } from '../sizing/worth-restart.ts';
 import { reportedUsage } from './evicted-pod.ts';
 import {
@@ -256,9 +256,9 @@ function withoutGrowth(
   const [before, after] = [keptBytes, toBytes].map((bytes) => readableBytes(bytes));
   if (grower !== ranked || isPeakANeed(today))
     return `Keeping ${nameOf(grower.pod)} at ${before}, as with a memory limit. It grew to ${after}.`;
-  const [question, runaway] = [ownerQuestion(today, { target }), runawayStep(today)];
-  return question
-    ? `Without its growth from ${before} to ${after}, it would not have been evicted. ${runaway ? noteSentence(runaway) : stepText(question)}`
+  const decision = decide(today, { target });
+  return doubtsPeak(decision)
+    ? `Without its growth from ${before} to ${after}, it would not have been evicted. ${choiceText(decision)}`
     : `Find out why it grew from ${before} to ${after}. Without that growth, it would not have been evicted.`;
 }
 

@@ -7,6 +7,7 @@ import type { EarlierNeed } from '../../rank/cluster/workloads/workload-figures.
 import { higherHours, highest } from '../../rank/ledger/hour-rows.ts';
 import { countsAt, todaysNeeds } from '../../rank/ledger/todays-containers.ts';
 import type { CountedWindow } from './counted-hours.ts';
+import { dayOf } from './day-row.ts';
 import { findLeak } from './leaks.ts';
 import { maxPeakShare } from './worth-restart.ts';
 
@@ -24,7 +25,6 @@ export function findEarlierNeed(own: CountedWindow, requestBytes: number): Found
   const { past, counted, hours } = own;
   const { period, current } = past;
   if (counted.length < 2) return undefined;
-  const dayOf = (hour: number): number => Math.floor((hour - 1) / 24);
   // Usage near the request is raised too. If today's pods have that much, only an excess sets earlier ones apart.
   const nearBytes = maxPeakShare * requestBytes;
   const enoughBytes = highest(hours.slice(-calmHoursAfterLeak)) > nearBytes ? requestBytes : nearBytes;

@@ -4,7 +4,7 @@ import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import type { EarlierPeak, LookBack, Runs } from '../../rank/cluster/workloads/workload-figures.ts';
 import { highest } from '../../rank/ledger/hour-rows.ts';
-import type { Template } from '../../rank/ledger/ledger.ts';
+import { isService, type Template } from '../../rank/ledger/ledger.ts';
 import {
   type CountedTemplate,
   countsAt,
@@ -124,7 +124,7 @@ export function earlierPeaksOf(
   );
   const podBytes = highBytesOver(window.hours);
   if ((peaks.peakBytes ?? 0) <= podBytes && !peaks.killBytes && !hasHighContainer) return peaks;
-  const { hours, containerHours } = todaysNeeds(covered, period);
+  const { ofTemplates, hours, containerHours } = todaysNeeds(covered, period);
   const daysAbove = (all: readonly number[], limitBytes: number): number[] =>
     all.flatMap((bytes, i) => (bytes > limitBytes ? dayOf(period.first + i) : []));
   const days = new Set([
@@ -135,7 +135,39 @@ export function earlierPeaksOf(
   const highDays = [...days].sort((a, b) => a - b);
   const ranges = highDays.map((day) => ({ first: 24 * day + 1, last: 24 * (day + 1) }));
   const other = findEarlierPeaks({ ...search, covered: withoutHours(covered, ranges) });
-  return { ...peaks, highDays, otherPeakBytes: other.peakBytes, otherContainers: other.containers };
+  const lives = covered.map(({ template }, i): Life => {
+    const own = ofTemplates[i] ?? [];
+    return {
+      template,
+      isHigh: highest(own) > podBytes,
+      lastHour: period.first + own.findLastIndex((bytes) => bytes >= 0),
+    };
+  });
+  const endedWith = endOf(lives, highDays.at(-1));
+  return {
+    ...peaks,
+    highDays,
+    endedWith,
+    otherPeakBytes: other.peakBytes,
+    otherContainers: other.containers,
+  };
+}
+
+interface Life {
+  readonly template: Template;
+  readonly isHigh: boolean;
+  readonly lastHour: number;
+}
+
+/** Says what replaced the revisions with high usage, if that was on the last high day. It is only shown. */
+function endOf(lives: readonly Life[], lastDay: number | undefined): LookBack['endedWith'] {
+  const high = lives.filter(({ isHigh }) => isHigh);
+  const lastHour = Math.max(...high.map((life) => life.lastHour));
+  if (dayOf(lastHour) !== lastDay || !high.every(({ template }) => isService(template))) return undefined;
+  const firstHour = Math.min(...high.map(({ template }) => template.firstHour));
+  const next = lives.filter((life) => isService(life.template) && life.lastHour > lastHour);
+  if (next.length === 0) return undefined;
+  return next.some(({ template }) => template.firstHour < firstHour) ? 'rollback' : 'rollout';
 }
 
 /** Returns undefined if the job had no run in the period. */

@@ -2,17 +2,14 @@
 
 import { sentences } from '../../base/foundation/words.ts';
 import type { Target } from '../../explain/commands/spelling.ts';
+import { decide, doubtsPeak } from '../../explain/decisions/decide.ts';
+import type { Decision } from '../../explain/decisions/decision.ts';
+import { choiceText, decisionText } from '../../explain/decisions/decision-text.ts';
 import { podTotalNote } from '../../explain/sizing/container-text.ts';
 import { growthAdvice } from '../../explain/sizing/growth-text.ts';
 import { wholeDayShare } from '../../explain/sizing/lasting-excess.ts';
 import { nearLimitText } from '../../explain/sizing/limit-peak.ts';
 import { limitToRaise } from '../../explain/sizing/limit-to-raise.ts';
-import {
-  type OwnerQuestion,
-  ownerQuestion,
-  questionText,
-  stepText,
-} from '../../explain/sizing/owner-question.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import {
   advisedChange,
@@ -20,7 +17,6 @@ import {
   ordinaryEntry,
   type PlanEntry,
 } from '../../explain/sizing/plan-entry.ts';
-import { fewPodsText } from '../../explain/sizing/pod-peaks.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
 import type { LastingShare } from '../../rank/cluster/workloads/workload-figures.ts';
 import type { WorkloadSummary } from '../../rank/ranking/workload-size.ts';
@@ -33,8 +29,9 @@ export function excessNote(
 ): string | undefined {
   if (!peaksOverRequest(summary)) return undefined;
   if (summary.leak !== undefined) return growthAdvice(summary.leak, summary);
-  const question = ownerQuestion(summary, { target });
-  if (question?.largeRaise) return largeRaiseNote(question, summary, entry);
+  const decision = decide(summary, { entry, target });
+  if (decision?.kind === 'earlier_revisions') return decisionText(decision);
+  if (decision?.kind === 'large_raise') return largeRaiseNote(decision);
   const hasAmount = entry?.status === 'ready' || entry?.status === 'needs_decision';
   const total = hasAmount && podTotalNote(advisedChange(entry).containers);
   return (
@@ -43,24 +40,16 @@ export function excessNote(
       needsHigherLimit(summary, entry) && 'Raise the limit too.',
       entry && raiseNote(ordinaryEntry(entry)),
       nearLimitText(summary),
-      question ? questionText(question, question.stepAfterChange) : causeNote(summary),
+      doubtsPeak(decision) ? decisionText(decision) : causeNote(summary),
     ).join(' ') || undefined
   );
 }
 
-/** The alert starts with the peak, but doesn't say whether it was rare, or how many pods had it. */
-function largeRaiseNote(
-  question: OwnerQuestion,
-  { rarePeak, fewPods, earlierNeed }: WorkloadSummary,
-  entry: PlanEntry | undefined,
-): string {
-  const facts = sentences(
-    (rarePeak ?? earlierNeed) && question.peak,
-    fewPods && fewPodsText(fewPods),
-    question.otherDays,
+/** The alert starts with the peak, so that fact is left out. */
+function largeRaiseNote(decision: Decision): string {
+  return [...decision.facts.filter((fact) => !fact.startsWith('It peaked at')), choiceText(decision)].join(
+    ' ',
   );
-  const place = entry?.placeNote && noteSentence(entry.placeNote);
-  return sentences(...facts.map(noteSentence), stepText(question), place).join(' ');
 }
 
 /** Kubernetes refuses a request above the limit. */

@@ -1,13 +1,14 @@
 import { formatMebibytes, readableBytes } from '../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../base/foundation/byte-units.ts';
-import { count, sentences } from '../../base/foundation/words.ts';
+import { count } from '../../base/foundation/words.ts';
 import { timesText } from '../../explain/advice/words/wording.ts';
+import { asNote, choiceText } from '../../explain/decisions/decision-text.ts';
+import { otherDaysText, rareEventText } from '../../explain/decisions/rare-peak.ts';
 import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
 import { capOf } from '../../explain/sizing/gate.ts';
 import { growthStep } from '../../explain/sizing/growth-text.ts';
 import { isEnoughForCut, minRunDays } from '../../explain/sizing/hourly-peaks.ts';
 import { withMargin } from '../../explain/sizing/margin.ts';
-import { otherDaysText, rareEventText } from '../../explain/sizing/owner-question.ts';
 import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { timeOverText } from '../../explain/sizing/time-over.ts';
 import type { Pod } from '../../rank/cluster/pods/pod.ts';
@@ -16,7 +17,7 @@ import { type ClassSubject, classFindings } from './class-findings.ts';
 import type { clusterFindings, Finding, FindingRule, nodeFindings } from './findings.ts';
 import { explainKills } from './kill-findings.ts';
 import { limitToRaiseOf } from './workload-amounts.ts';
-import { questionAbout, type SizedWorkload } from './workload-sizing.ts';
+import { decisionAbout, type SizedWorkload } from './workload-sizing.ts';
 
 interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequestsBytes'> {
   /** Pods of a lower QoS class on the workload's nodes that are within their request and yet evicted later. */
@@ -65,7 +66,10 @@ export const workloadFindings = {
         isKept || recommendation.abstention === 'pod_limit' ? 'keep the request' : requestText(subject);
       return {
         numbers: `killed ${timesText(oomKills)}${cause}; peak ${sizeOf(hourly?.peakBytes)}`,
-        remedy: recommendation.abstention === 'template_changed' ? request : `${remedy}${request}`,
+        remedy:
+          recommendation.abstention === 'template_changed'
+            ? request
+            : `${subject.earlierNeed ? '' : remedy}${request}`,
       };
     },
     explainedBy: ['leak_trend'],
@@ -164,7 +168,7 @@ export const workloadFindings = {
       (subject.rarePeak !== undefined ||
         (!subject.recommendation.abstention && subject.recommendation.setBy === 'one_spike')) && {
         numbers: `${rareEventText(subject)}; ${otherDaysText(subject.usualPeakBytes)}`,
-        remedy: questionAbout(subject)?.stepAfterChange ?? 'find out why it grew',
+        remedy: choiceOf(subject) ?? 'find out why it grew',
       },
   },
   guaranteed_low_priority: {
@@ -202,6 +206,11 @@ export const workloadFindings = {
   ...classFindings,
 } as const satisfies Record<string, FindingRule<WorkloadSubject>>;
 
+function choiceOf(subject: WorkloadSubject): string | undefined {
+  const decision = decisionAbout(subject);
+  return decision && asNote(choiceText(decision));
+}
+
 function sizeOf(bytes: number | undefined): string {
   return bytes === undefined ? 'an unknown amount' : readableBytes(bytes);
 }
@@ -209,8 +218,8 @@ function sizeOf(bytes: number | undefined): string {
 function requestText(subject: WorkloadSubject, limitBytes?: number): string {
   const { recommendation, effect, largeRaise } = subject;
   const { requestBytes: bytes, abstention } = recommendation;
-  const question = largeRaise && questionAbout(subject);
-  if (question) return sentences(question.otherDays, question.step).join('; ');
+  const decision = largeRaise && decisionAbout(subject);
+  if (decision) return asNote([...decision.facts.slice(1), choiceText(decision)].join(' '));
   if (abstention === 'too_large_for_nodes') return `${abstentions[abstention]}: use larger nodes`;
   if (abstention === 'impossible_peak' || abstention === 'template_changed') return abstentions[abstention];
   if (bytes === undefined) return 'no request can be recommended yet';

@@ -5,6 +5,8 @@ import type { QosClass } from '../../base/kubelet/qos.ts';
 import { computeQosClass } from '../../base/kubelet/qos.ts';
 import { podRequest } from '../../base/kubelet/request.ts';
 import type { Target } from '../../explain/commands/spelling.ts';
+import { decide } from '../../explain/decisions/decide.ts';
+import type { Decision, DecisionContext } from '../../explain/decisions/decision.ts';
 import { hasOtherAmounts, startsPodsLater } from '../../explain/sizing/changed-template.ts';
 import { type ContainerSizing, sizeSpec } from '../../explain/sizing/container-sizing.ts';
 import { countedPods } from '../../explain/sizing/counted-pods.ts';
@@ -12,7 +14,6 @@ import { killedNeedBytes, mayLowerLimits, wasKilled } from '../../explain/sizing
 import { noWorkloadHistory } from '../../explain/sizing/history.ts';
 import { type LargeRaise, largeRaiseOf } from '../../explain/sizing/large-raise.ts';
 import type { Margin } from '../../explain/sizing/margin.ts';
-import { type OwnerQuestion, ownerQuestion } from '../../explain/sizing/owner-question.ts';
 import { type Recommendation, withheld } from '../../explain/sizing/recommendation.ts';
 import type { RevisionNotes } from '../../explain/sizing/rollbacks.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
@@ -291,13 +292,14 @@ function templateOf(
 /** QoS class after the change if the containers are unknown. */
 const classAfter = { BestEffort: 'Burstable', Burstable: undefined, Guaranteed: 'Guaranteed' } as const;
 
-/** Returns the question for its owner, with the amounts of this review's settings. */
-export function questionAbout(workload: SizedWorkload): OwnerQuestion | undefined {
-  if (!workload.largeRaise && !workload.rarePeak) return undefined;
+/** Returns the decision for its owner, with the amounts of this review's settings. */
+export function decisionAbout(
+  workload: SizedWorkload,
+  entry?: DecisionContext['entry'],
+): Decision | undefined {
   const { requestBytes: recommendedRequestBytes, abstention } = workload.recommendation;
-  const { margin, target } = workload;
-  return ownerQuestion(
-    { ...workload, recommendedRequestBytes, abstention },
-    { margin, target, isInReview: true },
-  );
+  const { margin, target, leak, largeRaise, rarePeak } = workload;
+  // Most workloads have no decision, and a copy of each would be slow.
+  if (!(leak ?? largeRaise ?? rarePeak ?? entry?.killFix ?? entry?.heldCut)) return undefined;
+  return decide({ ...workload, recommendedRequestBytes, abstention }, { entry, margin, target });
 }

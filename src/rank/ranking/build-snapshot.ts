@@ -26,6 +26,7 @@ export function snapshotSettings(config: Config) {
     requestMargin: config.reviewMargin,
     ...(config.reviewKeepLimits && { keepsLimits: true }),
     ...(config.reviewRaiseLimits && { raisesLimits: true }),
+    ...(config.settingsFile && { settingsFile: config.settingsFile }),
     lookBackSeconds: config.reviewLookBackMs / 1000,
     ...(config.reviewExceptions.length > 0 && { exceptions: config.reviewExceptions }),
     hasClusterLabel: config.clusterLabel !== undefined,
@@ -66,7 +67,7 @@ export function* rankCluster(
 /** A snapshot whose workloads have not been sized yet. */
 export function unsized(
   ranking: Ranking,
-  { requestMargin, keepsLimits, raisesLimits, lookBackSeconds, exceptions }: SnapshotSettings,
+  { requestMargin, keepsLimits, raisesLimits, lookBackSeconds, exceptions, settingsFile }: SnapshotSettings,
 ): Snapshot {
   return Object.freeze({
     ...ranking,
@@ -74,6 +75,7 @@ export function unsized(
     ...(keepsLimits && { keepsLimits }),
     ...(raisesLimits && { raisesLimits }),
     lookBackSeconds,
+    ...(settingsFile && { settingsFile }),
     ...(exceptions && { exceptions }),
     workloads: [],
   });

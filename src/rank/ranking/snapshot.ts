@@ -46,6 +46,8 @@ export interface Sizes {
   readonly raisesLimits?: boolean;
   /** How far back a lower request or an offer of nodes must hold. Undefined if the source has only the window. */
   readonly lookBackSeconds?: number | undefined;
+  /** The file of `--config.file`, to which a user adds an exception. */
+  readonly settingsFile?: string | undefined;
   /** All exceptions in the settings. A workload's summary also has the exception that applies to it. */
   readonly exceptions?: readonly WorkloadException[] | undefined;
   /** A workload without pods has 0 replicas. A family of runs has a summary, and so has each of its current runs. */

@@ -157,7 +157,7 @@ export const sameFields = {
     'killedPeakBytes',
     'runs',
   ],
-  rarePeak: ['peakHours', 'coveringRequestBytes', 'hitLimit', 'isUnlimited', 'fitsLimit'],
+  rarePeak: ['peakHours', 'days', 'coveringRequestBytes', 'hitLimit', 'isUnlimited', 'fitsLimit'],
   leak: ['growthBytesPerHour', 'resets'],
   priority: ['priority', 'priorityClass', 'pods'],
   input: ['id', 'outcome', 'source', 'series', 'error'],

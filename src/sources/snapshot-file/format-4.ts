@@ -441,6 +441,7 @@ interface StoredRuns {
 
 interface StoredRarePeak {
   readonly peakHours: readonly number[];
+  readonly days?: readonly number[] | undefined;
   readonly coveringRequestBytes: number;
   readonly hitLimit: boolean;
   readonly isUnlimited: boolean;

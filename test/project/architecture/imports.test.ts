@@ -9,7 +9,7 @@ import { type Import, importsOf } from './imports-of.ts';
 const layers = {
   base: ['foundation', 'kubelet', 'config', 'prometheus', 'kubernetes'],
   rank: ['inputs', 'cluster', 'ledger', 'ranking'],
-  explain: ['commands', 'sizing', 'advice', 'messages', 'incidents', 'dangers'],
+  explain: ['commands', 'sizing', 'decisions', 'advice', 'messages', 'incidents', 'dangers'],
   plan: ['rehearsal', 'placement', 'review', 'repository'],
   sources: [''],
   show: ['check', 'answers', 'web', 'report', 'service', 'alerts', 'cli'],
@@ -37,6 +37,7 @@ const pureFolders = [
   'rank/ledger',
   'explain/commands',
   'explain/sizing',
+  'explain/decisions',
   'rank/ranking',
   'explain/advice',
   'plan/rehearsal',

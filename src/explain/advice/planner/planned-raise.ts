@@ -5,7 +5,8 @@ import { ownerKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { FoundPod } from '../../../rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
-import { ownerQuestion, questionText } from '../../sizing/owner-question.ts';
+import { decisionIn, doubtsPeak } from '../../decisions/decide.ts';
+import { decisionText } from '../../decisions/decision-text.ts';
 import { advisedChange, ordinaryEntry, type PlanEntry } from '../../sizing/plan-entry.ts';
 import { abstentionText } from '../../sizing/recommendation.ts';
 import { type Action, applyPatch } from '../remedies/commands.ts';
@@ -38,12 +39,9 @@ export function plannedRaise({ ranked }: FoundPod, snapshot: Snapshot): PlannedR
   const bytes = (entry && advisedChange(entry).requestBytes) ?? 0;
   if (entry?.killFix || (bytes > (ranked.pod.requestBytes ?? 0) && !isUndecided))
     return { entry, requestBytes: bytes, refusal: undefined };
-  const question = ownerQuestion(summary, {
-    margin: snapshot.requestMargin,
-    target: snapshot,
-  });
-  if (question && !entry?.ordinary?.note)
-    return { entry, requestBytes: undefined, refusal: questionText(question) };
+  const decision = decisionIn(snapshot, summary);
+  if (doubtsPeak(decision) && !entry?.ordinary?.note)
+    return { entry, requestBytes: undefined, refusal: decisionText(decision) };
   const reason = snapshot.unplanned?.has(key)
     ? 'its workload changed after the last plan, and the next one will have its request'
     : (entry?.heldRaiseNote ?? entry?.note ?? reasonToStay(summary));

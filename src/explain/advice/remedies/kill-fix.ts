@@ -5,12 +5,12 @@ import { type KillEvidence, killCause } from '../../../base/kubelet/kill-cause.t
 import type { ShortageCause } from '../../../rank/cluster/nodes/cluster.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import type { Target } from '../../commands/spelling.ts';
+import { decide } from '../../decisions/decide.ts';
+import { decisionText } from '../../decisions/decision-text.ts';
 import { growthAdvice } from '../../sizing/growth-text.ts';
 import { injectorOf } from '../../sizing/injected-containers.ts';
 import type { RaiseFacts } from '../../sizing/large-raise.ts';
 import type { Margin } from '../../sizing/margin.ts';
-import { ownerQuestion, questionFacts, questionText, runawayStep } from '../../sizing/owner-question.ts';
-import { noteSentence } from '../../sizing/plan-entry.ts';
 import { limitAfterKill } from '../../sizing/recommendation.ts';
 import { howToTell, nodeKillRemedy, systemRemedy } from '../words/kill-wording.ts';
 
@@ -56,13 +56,12 @@ export function killFix(
   const cause = killCause(kill);
   if (summary?.leak !== undefined) return growthAdvice(summary.leak, summary);
   if (shortage !== undefined && shortage.pod === undefined) return systemRemedy(node ?? 'its node');
-  const question = ownerQuestion(summary, sizing);
+  const decision = decide(summary, sizing);
   // The kills of a rare peak are not among the killed containers.
   const isOfRarePeak = summary?.rarePeak && !summary.killedContainers?.some(({ name }) => name === container);
-  const runaway = isOfRarePeak ? runawayStep(summary) : undefined;
-  if (question && runaway) return [...questionFacts(question), runaway].map(noteSentence).join(' ');
-  if (question && (isOfRarePeak || (question.largeRaise && (summary?.earlierNeed || cause === 'node'))))
-    return questionText(question);
+  const isAsked =
+    isOfRarePeak || summary?.earlierNeed || (decision?.kind === 'large_raise' && cause === 'node');
+  if (decision && isAsked) return decisionText(decision);
   if (cause === 'node') return nodeFix(summary);
   if (wantedLimitBytes !== undefined)
     return `Make room on ${node ?? 'its node'}, so that the resize to ${formatMebibytes(wantedLimitBytes)} is applied.`;

@@ -7,12 +7,9 @@ import {
   type Target,
   workloadWords,
 } from '../../commands/spelling.ts';
-import { type LargeRaise, largeRaiseFlag } from '../../sizing/large-raise.ts';
+import { workloadName } from '../../decisions/answers.ts';
 import { advisedChange, flagNotePattern, noteSentence, type PlanEntry } from '../../sizing/plan-entry.ts';
 import type { Action } from './commands.ts';
-
-/** Roles and groups add a few characters to the names that Kubernetes allows. */
-const workloadName = /^[a-z\d][\w.:=+-]*$/i;
 
 /** Returns the `evictrank review` command that checks a workload's change and prints it. */
 export function reviewStep(
@@ -41,20 +38,6 @@ export function reviewStep(
     return [{ command: kubectl(words, target), effect: check }];
   const effect = `${check}, and prints the change. --write FOLDER edits your files`;
   return [{ command: kubectl([...words, '--patch'], target), effect }];
-}
-
-/** Returns the `evictrank review` command that checks the room for a large raise and prints its patch. */
-export function largeRaiseCommand(
-  { cluster, namespace, name }: WorkloadKey,
-  { needsHigherLimit }: LargeRaise,
-  target: Target,
-): string | undefined {
-  if (![namespace, name].every((word) => workloadName.test(word)) || !canReview(target)) return undefined;
-  const flags = [largeRaiseFlag, ...(needsHigherLimit ? ['--raise-limits'] : [])];
-  return kubectl(
-    ['evictrank', 'review', ...workloadWords(name, { cluster, namespace }, target), '--patch', ...flags],
-    target,
-  );
 }
 
 /** Turns a note of the plan into a sentence, with the command for the flag that it names. */

@@ -76,6 +76,8 @@ export interface LeakTrend {
 export interface RarePeak {
   /** The hour in which each of its one or two episodes peaked. */
   readonly peakHours: readonly number[];
+  /** The days in UTC, counted from 1970, on which it was above the ordinary days. Older snapshot files lack them. */
+  readonly days?: readonly number[] | undefined;
   /** The request that one pod would need for it. */
   readonly coveringRequestBytes: number;
   /** True if the peak ended in an OOM kill that may have been at a limit. */
@@ -168,6 +170,8 @@ export interface LookBack extends Pick<EarlierPeak, 'killBytes'> {
   readonly peakHours?: number | undefined;
   /** The days in UTC, counted from 1970, on which the usage stood out from that of the window. */
   readonly highDays?: readonly number[] | undefined;
+  /** Set if the revisions that had those days were replaced on the last of them. */
+  readonly endedWith?: 'rollout' | 'rollback' | undefined;
   /** The peaks of the other days. Both are set only with `highDays`. */
   readonly otherPeakBytes?: number | undefined;
   readonly otherContainers?: ReadonlyMap<string, EarlierPeak> | undefined;

@@ -3,30 +3,22 @@
 import { z } from 'zod';
 import { formatAmount, formatMebibytes } from '../../../base/foundation/byte-text.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
-import { formatDate, hourAt, hourMs } from '../../../base/foundation/time.ts';
+import { formatDate, hourMs } from '../../../base/foundation/time.ts';
 import { sentences } from '../../../base/foundation/words.ts';
-import { largeRaiseCommand, noteFor } from '../../../explain/advice/remedies/review-step.ts';
+import { noteFor } from '../../../explain/advice/remedies/review-step.ts';
 import { peakName } from '../../../explain/advice/words/peak-name.ts';
-import { spanText } from '../../../explain/dangers/wording.ts';
+import { decisionIn } from '../../../explain/decisions/decide.ts';
+import { choiceText } from '../../../explain/decisions/decision-text.ts';
 import { containerChangesText, podTotalText } from '../../../explain/sizing/container-text.ts';
 import { exceptSkippedDays } from '../../../explain/sizing/exceptions.ts';
 import { killedNeedBytes } from '../../../explain/sizing/gate.ts';
-import { heldCutSentences, rarePeakSkipStep } from '../../../explain/sizing/held-cut.ts';
 import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
 import { coveredDaysText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
 import {
-  type OwnerQuestion,
-  ownerQuestion,
-  questionFacts,
-  questionText,
-  stepText,
-} from '../../../explain/sizing/owner-question.ts';
-import {
   advisedChange,
   advisedTotalBytes,
   busierSentence,
-  isOnlyQuestion,
   noteSentence,
   ordinaryEntry,
   type PlanEntry,
@@ -38,10 +30,8 @@ import { steadyRatio } from '../../../explain/sizing/rollout-step.ts';
 import { dueRaiseBytes } from '../../../explain/sizing/worth-restart.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
-import { periodSeconds } from '../../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { bytesOrNull, type Unwritten } from '../schema.ts';
-import { usageText } from './usage-text.ts';
 
 export const requestAdvice = z.object({
   step: z.string().describe('Such as "Raise the request from 64Mi to 440Mi".'),
@@ -52,14 +42,10 @@ export const requestAdvice = z.object({
     .string()
     .nullable()
     .describe('The changed part of its manifest, which is also a strategic merge patch.'),
-  answers: z
-    .object({
-      first: z.string().describe('Leads to the command, if there is one.'),
-      command: z.string().nullable().describe('Checks the room for a large raise, and prints the change.'),
-      others: z.string().nullable().describe('Follows the command.'),
-    })
+  isQuestion: z
+    .boolean()
     .optional()
-    .describe('Only if the step is a question for the owner. It is shown instead of the note.'),
+    .describe("True if the advice is only the workload's decision, which why and note then put into words."),
 });
 export type RequestAdvice = z.infer<typeof requestAdvice>;
 export type AdviceInWords = Omit<Unwritten<RequestAdvice>, 'yaml'>;
@@ -75,119 +61,17 @@ export function requestAdviceOf(
   name?: string,
   evictedHours: readonly number[] = [],
 ): AdviceInWords | undefined {
-  const questionOnly = ownerQuestionOf(summary, snapshot, name, evictedHours);
-  if (questionOnly !== undefined) return questionOnly;
-  const advice = changeAdviceOf(summary, snapshot, name);
-  const question = datedQuestion(summary, snapshot, evictedHours);
-  const asked = question
-    ? [questionText(question, question.stepAfterChange)]
-    : heldCutSentences(snapshot.plan?.get(workloadKeyText(summary.workload)));
-  if (advice === undefined || asked.length === 0) return advice;
-  return { ...advice, note: sentences(advice.note ?? undefined, ...asked).join(' ') };
-}
-
-/**
- * Returns the advice if it is only a question for the workload's owner. The question is about a large raise, or about a rare or
- * an earlier peak if the ordinary days need no change.
- */
-export function ownerQuestionOf(
-  summary: WorkloadSummary,
-  snapshot: Snapshot,
-  name = 'it',
-  evictedHours: readonly number[] = [],
-): AdviceInWords | undefined {
-  const question = datedQuestion(summary, snapshot, evictedHours);
-  if (question === undefined) return heldCutQuestion(summary, snapshot, name);
-  const { largeRaise, isUnlimited } = question;
-  if (!largeRaise && changeAdviceOf(summary, snapshot) !== undefined) return undefined;
-  const request = summary.requestBytes ? formatMebibytes(summary.requestBytes) : 'no request';
-  const today = `it has ${request}${isUnlimited ? ', and no known limit' : ''}`;
-  const safeguard = isUnlimited && (largeRaise ? onlyLimitHelps : limitWouldHelp);
-  const placeNote = snapshot.plan?.get(workloadKeyText(summary.workload))?.placeNote;
-  const place = placeNote && noteSentence(placeNote);
-  const skip = summary.rarePeak && !largeRaise && rarePeakSkipStep(summary, summary.rarePeak);
-  const note = sentences(stepText(question), place, safeguard, skip && noteSentence(skip)).join(' ');
+  const decision = decisionIn(snapshot, summary, evictedHours);
+  const isRaiseHeld = decision?.kind === 'large_raise' || decision?.kind === 'earlier_revisions';
+  const advice = isRaiseHeld ? undefined : changeAdviceOf(summary, snapshot, name);
+  if (advice !== undefined || decision === undefined) return advice;
   return {
-    step: `Decide how much ${name} should request`,
-    requestBytes: largeRaise?.requestBytes,
-    why: [today, ...questionFacts(question)].map(noteSentence).join(' '),
-    note,
-    answers: answersWithCommand(question, summary, snapshot, place) ?? {
-      first: note,
-      command: undefined,
-      others: undefined,
-    },
+    step: `Decide how much ${name ?? 'it'} should request`,
+    requestBytes: isRaiseHeld ? decision.answers[0].requestBytes : undefined,
+    why: decision.facts.join(' '),
+    note: choiceText(decision),
+    isQuestion: true,
   };
-}
-
-function heldCutQuestion(
-  summary: WorkloadSummary,
-  snapshot: Snapshot,
-  name: string,
-): AdviceInWords | undefined {
-  const entry = snapshot.plan?.get(workloadKeyText(summary.workload));
-  if (entry === undefined || !isOnlyQuestion(entry)) return undefined;
-  const [peak, choice, step = ''] = heldCutSentences(entry);
-  // A question takes the place of the sentence with the window's ratio.
-  const { peakBytes, requestBytes } = summary;
-  const usage = usageText({ peakBytes, requestBytes }, periodSeconds(snapshot));
-  return {
-    step: `Decide whether ${name} should keep ${formatMebibytes(summary.requestBytes ?? 0)}`,
-    requestBytes: undefined,
-    why: `${usage} ${peak} ${choice}`,
-    note: step,
-    answers: { first: step, command: undefined, others: undefined },
-  };
-}
-
-const onlyLimitHelps = 'Only a limit keeps it from filling its node.';
-const limitWouldHelp = 'A memory limit would stop it before it fills a node.';
-
-/**
- * Returns undefined unless a command can check the room for a large raise.
- * @param place says where the amount is set, if no patch reaches it.
- */
-function answersWithCommand(
-  { largeRaise, answers, isUnlimited }: OwnerQuestion,
-  { workload }: WorkloadSummary,
-  snapshot: Snapshot,
-  place: string | undefined,
-): AdviceInWords['answers'] {
-  const command = largeRaise && largeRaiseCommand(workload, largeRaise, snapshot);
-  if (answers === undefined || largeRaise?.requestBytes === undefined || command === undefined)
-    return undefined;
-  const effect = place
-    ? `${place} This checks the room first:`
-    : 'This checks the room, and prints the change:';
-  return {
-    first: `${noteSentence(answers.raise)} ${effect}`,
-    command,
-    others: sentences(...answers.others.map(noteSentence), isUnlimited && onlyLimitHelps).join(' '),
-  };
-}
-
-/** Returns the question with the age of its peak, and the eviction that ended that peak. */
-function datedQuestion(
-  summary: WorkloadSummary,
-  snapshot: Snapshot,
-  evictedHours: readonly number[],
-): OwnerQuestion | undefined {
-  if (summary.isStatic || summary.exception?.isIgnored) return undefined;
-  const ageOf = (peakHour: number): string => {
-    const hoursAgo = hourAt(snapshot.evaluatedAtMs) - peakHour;
-    return hoursAgo > 1 ? `${spanText(hoursAgo * hourMs)} ago` : 'within the last two hours';
-  };
-  const question = ownerQuestion(summary, {
-    ageOf,
-    margin: snapshot.requestMargin,
-    target: snapshot,
-  });
-  // With `fewPods`, the peak comes from pods that are still running, so no eviction ended it.
-  if (question?.peakHour === undefined || summary.rarePeak?.hitLimit || summary.fewPods) return question;
-  const { peak, peakHour } = question;
-  // The last sample can be from the hour before the eviction.
-  const wasEvicted = evictedHours.some((hour) => [0, 1].includes(hour - peakHour));
-  return wasEvicted ? { ...question, peak: `${peak}, and was evicted` } : question;
 }
 
 function decisionStep(bytes: number, { requestBytes }: WorkloadSummary, name: string | undefined): string {
@@ -195,7 +79,7 @@ function decisionStep(bytes: number, { requestBytes }: WorkloadSummary, name: st
   return `Decide whether to request ${formatMebibytes(bytes)}${instead}${name ? ` for ${name}` : ''}`;
 }
 
-/** Returns the advice, leaving out the part about a rare peak. */
+/** Returns the advice that doesn't depend on the answer to a question about a peak. */
 function changeAdviceOf(
   summary: WorkloadSummary,
   snapshot: Snapshot,

@@ -72,11 +72,8 @@ export function settingSources(given: SettingOptions, environment: Environment):
   if (typeof file !== 'string') return { flags, environment };
   try {
     const read = (): string => readTextSync(file);
-    return {
-      flags,
-      environment,
-      fileText: isPipe(file) ? pipedSettings.getOrInsertComputed(file, read) : read(),
-    };
+    if (isPipe(file)) return { flags, environment, fileText: pipedSettings.getOrInsertComputed(file, read) };
+    return { flags, environment, fileText: read(), fileName: file };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new ConfigError([`the settings file ${withoutContent(file, 'of --config.file')} ${error.problem}`]);

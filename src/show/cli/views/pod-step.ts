@@ -11,11 +11,7 @@ import { growthStepFor } from '../../../explain/sizing/growth-text.ts';
 import { noteSentence } from '../../../explain/sizing/plan-entry.ts';
 import { hasRole, ownerNameOf } from '../../../rank/cluster/names/role.ts';
 import { type PodStep, podSteps } from '../../answers/pods/pod-lead.ts';
-import {
-  type AdviceInWords,
-  ownerQuestionOf,
-  requestAdviceOf,
-} from '../../answers/workloads/request-advice.ts';
+import { type AdviceInWords, requestAdviceOf } from '../../answers/workloads/request-advice.ts';
 import { commandField, field, stepLines } from '../terminal/screen.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import type { PodFacts } from './pod-facts.ts';
@@ -160,10 +156,8 @@ export function startsWithReview(facts: PodFacts): boolean {
 /** If the owner must decide on a raise, the advice includes the facts for that, because a pod's screen shows them nowhere else. */
 function adviceOf({ workload: { summary }, snapshot }: PodFacts): AdviceInWords | undefined {
   if (summary === undefined) return undefined;
-  const question = ownerQuestionOf(summary, snapshot);
-  return question
-    ? { ...question, note: `${question.why} ${question.note}` }
-    : requestAdviceOf(summary, snapshot);
+  const advice = requestAdviceOf(summary, snapshot);
+  return advice?.isQuestion ? { ...advice, note: `${advice.why} ${advice.note}` } : advice;
 }
 
 function stepWithoutAmountLines(facts: PodFacts, layout: Layout): string[] {

@@ -11,6 +11,8 @@ import { uncertainRankText } from '../../../explain/advice/words/uncertain-rank.
 import type { PodVerdict } from '../../../explain/dangers/pod-verdict.ts';
 import { runawayOf } from '../../../explain/dangers/steps.ts';
 import { spanText } from '../../../explain/dangers/wording.ts';
+import { decisionIn, doubtsPeak } from '../../../explain/decisions/decide.ts';
+import type { Decision } from '../../../explain/decisions/decision.ts';
 import { isForMemory } from '../../../explain/incidents/evictions.ts';
 import { momentOf } from '../../../explain/incidents/pod-end.ts';
 import { nearLimitAdvice } from '../../../explain/sizing/limit-peak.ts';
@@ -25,18 +27,15 @@ import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { periodSeconds } from '../../../rank/ranking/window-coverage.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { podSteps } from '../../answers/pods/pod-lead.ts';
-import {
-  type AdviceInWords,
-  ownerQuestionOf,
-  requestAdviceOf,
-} from '../../answers/workloads/request-advice.ts';
+import { type AdviceInWords, requestAdviceOf } from '../../answers/workloads/request-advice.ts';
 import { usageText } from '../../answers/workloads/usage-text.ts';
 import { noStepText, smallerPodText, waitingText } from '../../answers/workloads/workload-lead.ts';
 import { workloadFigures } from '../../answers/workloads/workloads.ts';
 import { sparkline } from '../terminal/charts.ts';
-import { type Block, commandField, field, screenText, stepLines, withDetails } from '../terminal/screen.ts';
+import { type Block, field, screenText, stepLines, titled, withDetails } from '../terminal/screen.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { answerLines } from './decision.ts';
 import { detailBlocks, explanationText } from './pod.ts';
 import { evictionLines, weekLines } from './pod-amounts.ts';
 import type { PodFacts } from './pod-facts.ts';
@@ -61,11 +60,11 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
   const { killFix, limitsByHand } = snapshot.plan?.get(workloadKeyText(summary.workload)) ?? {};
   const endsKills = (killFix ?? limitsByHand) !== undefined;
   const needsPodStep =
-    summary.leak !== undefined ||
+    (summary.leak !== undefined && (podSteps(facts).length > 0 || !decisionOf(facts))) ||
     (isUrgent &&
       !endsKills &&
       !startsWithReview(facts) &&
-      (!questionOf(facts) || podSteps(facts).length > 0));
+      ((!advice?.isQuestion && !summary.leak) || podSteps(facts).length > 0));
   const screen = [
     isUrgent ? podVerdict : wrap(killsBeganText(summary) ?? '', layout).filter(Boolean),
     leadLines(facts, advice, layout),
@@ -81,13 +80,14 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
         isUrgent &&
           !needsPodStep &&
           !limitsByHand &&
-          !questionOf(facts) &&
+          !advice?.isQuestion &&
           facts.explained.explanation.whyNoRequest,
         layout,
       ),
       ...evictionLines(facts, layout),
     ],
     needsPodStep ? adviceLines(facts, layout) : reviewLines(facts, advice, layout),
+    decisionLines(facts, advice, layout),
   ];
   const blocks = (): readonly Block[] => [
     isUrgent ? [] : podVerdict,
@@ -115,6 +115,7 @@ export function idleWorkloadText(facts: IdleFacts, layout: Layout): string {
       ...field('pods', lastRunText(facts), layout),
     ],
     reviewLines(facts, advice, layout),
+    decisionLines(facts, advice, layout),
   );
 }
 
@@ -132,12 +133,19 @@ function adviceOf(facts: WorkloadFacts): AdviceInWords | undefined {
   return requestAdviceOf(facts.summary, facts.snapshot, nameOf(facts.summary), evictedHoursOf(facts));
 }
 
-/**
- * Returns the question that the workload's owner must decide, if any. It then replaces the verdict, and its answers replace the
- * step.
- */
-function questionOf(facts: WorkloadFacts): AdviceInWords | undefined {
-  return ownerQuestionOf(facts.summary, facts.snapshot, nameOf(facts.summary), evictedHoursOf(facts));
+function decisionOf(facts: WorkloadFacts): Decision | undefined {
+  return decisionIn(facts.snapshot, facts.summary, evictedHoursOf(facts));
+}
+
+/** A question that is the only advice is the screen's headline, so only its answers follow here. */
+function decisionLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
+  const decision = decisionOf(facts);
+  if (decision === undefined) return [];
+  if (advice?.isQuestion) return answerLines(decision, layout);
+  // The screen already has the kills and the growth.
+  const told =
+    decision.kind === 'limit' || decision.kind === 'growth' ? [] : wrap(decision.facts.join(' '), layout);
+  return titled(decision.question, [...told, ...answerLines(decision, layout)], layout);
 }
 
 function evictedHoursOf({ evictions = [] }: WorkloadFacts): readonly number[] {
@@ -147,12 +155,15 @@ function evictedHoursOf({ evictions = [] }: WorkloadFacts): readonly number[] {
 function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
   const { summary, snapshot } = facts;
   const figures = workloadFigures(summary, snapshot);
-  const question = questionOf(facts);
-  const headline = advice?.requestBytes
-    ? advice.step
-    : (question?.step ?? `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}`);
-  const usage = question?.why ?? usageText(figures, periodSeconds(snapshot));
-  return [...wrap(`${headline}.`, layout).map(layout.colors.bold), ...wrap(usage, layout)];
+  const usage = usageText(figures, periodSeconds(snapshot));
+  const decision = advice?.isQuestion ? decisionOf(facts) : undefined;
+  const verdict = advice?.requestBytes
+    ? `${advice.step}.`
+    : `${nameOf(summary)}: ${advice?.step ?? noStepText(figures)}.`;
+  const headline = decision ? `${nameOf(summary)}: ${decision.question}` : verdict;
+  // The facts about a peak in the window take the place of the sentence with its ratio.
+  const told = sentences(!doubtsPeak(decision) && usage, (decision && advice?.why) || undefined).join(' ');
+  return [...wrap(headline, layout).map(layout.colors.bold), ...wrap(told, layout)];
 }
 
 function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layout): Block {
@@ -183,7 +194,7 @@ function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {
 
 function reasonLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
   const { summary, snapshot } = facts;
-  const { why, note } = questionOf(facts) || !advice ? {} : advice;
+  const { why, note } = advice?.isQuestion || !advice ? {} : advice;
   return [
     ...field(
       'limit',
@@ -250,13 +261,9 @@ function lastRunText({
 }
 
 function reviewLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layout: Layout): Block {
-  const answers = advice?.answers;
-  if (answers !== undefined)
-    return [
-      ...field('do', answers.first, layout),
-      ...(answers.command ? commandField('', answers.command, layout) : []),
-      ...field('', answers.others ?? undefined, layout),
-    ];
+  const { kind } = decisionOf(facts) ?? {};
+  // The answers of these decisions have the step.
+  if (advice?.isQuestion || kind === 'limit' || kind === 'growth') return [];
   if (needsLargerNodes(facts)) return field('do', advice?.note ?? undefined, layout);
   return stepsFor(facts, advice).flatMap((step) => stepLines('do', step, layout));
 }

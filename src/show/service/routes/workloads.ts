@@ -128,11 +128,9 @@ function adviceFor(summary: WorkloadSummary, snapshot: Snapshot): Unwritten<Requ
   const isFleet = clustersIn(snapshot.nodes).length > 1;
   const comments = sentences(isFleet && `Measured only in the cluster ${cluster}.`, busierSentence(entry));
   const head = comments.length > 0 ? patchFile(comments, []) : '';
-  const answers = advice.answers && { ...advice.answers, others: withCache(advice.answers.others) };
   return {
     ...advice,
     note: withCache(advice.note),
-    answers,
     yaml: patchJson && `${head}${yamlText(JSON.parse(patchJson))}`,
   };
 }

@@ -186,7 +186,7 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
         <p>
           {needsPriority ? 'For ordinary days, the review' : 'The review'} of its workload says:{' '}
           <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
-          {!advice.answers && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
+          {!advice.isQuestion && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (

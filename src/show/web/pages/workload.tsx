@@ -186,7 +186,7 @@ function Workload({
     </>
   );
   // A question for the owner already names the peak and the step, so neither is repeated.
-  const isQuestion = !step && !!advice?.answers;
+  const isQuestion = !step && !!advice?.isQuestion;
   const usage = sentences(
     !isQuestion && !!served && usageText(row, periodSeconds(served)),
     !advice && smallChangeText(row),

@@ -1,28 +1,17 @@
 import type { ComponentChildren } from 'preact';
 import type { RequestAdvice } from '../../answers/workloads/request-advice.ts';
-import { CommandStep } from './actions.tsx';
 import { CopyButton } from './fields.tsx';
-
-function Answers({ first, command, others }: NonNullable<RequestAdvice['answers']>): ComponentChildren {
-  return (
-    <>
-      <p>{first}</p>
-      {command && <CommandStep step={{ command }} />}
-      {others && <p>{others}</p>}
-    </>
-  );
-}
 
 /** Explains the amount, and shows the YAML that sets it, because users who get a ratio alert may not have the kubectl plugin. */
 export function AdviceDetails({
-  advice: { why, note, yaml, answers },
+  advice: { why, note, yaml },
 }: {
   readonly advice: RequestAdvice;
 }): ComponentChildren {
   return (
     <>
       {why && <p>{why}</p>}
-      {answers ? <Answers {...answers} /> : note && <p>{note}</p>}
+      {note && <p>{note}</p>}
       {yaml && (
         <div class="step">
           <div>

@@ -4,7 +4,7 @@ export const dropped = {
   /** Each is a command and its flag, such as `node --node`. */
   flags: [],
   /** Paths in the JSON of a pod, from the command and from the API. */
-  fields: [],
+  fields: ['.advice.answers'],
   /** Paths in the JSON of `review`. */
   reviewFields: [],
   columns: [],

@@ -8,7 +8,6 @@ import { spanText } from '../../explain/dangers/wording.ts';
 import { isForMemory } from '../../explain/incidents/evictions.ts';
 import { containerShareNote } from '../../explain/sizing/container-text.ts';
 import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
-import { briefHeldText, heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import {
   advisedChange,
@@ -26,6 +25,7 @@ import { type ChangeFigures, mostUrgentFirst } from '../../plan/review/change-or
 import { isNeverEvicted } from '../../plan/review/excess.ts';
 import { type FlaggedCut, flaggedCutOf } from '../../plan/review/flagged-cut.ts';
 import { containerNeedText, killCountText } from '../../plan/review/kill-findings.ts';
+import { heldCutText } from '../../plan/review/open-decisions.ts';
 import { entryOf, planOf } from '../../plan/review/plan.ts';
 import { correctionNotes, failedRunNotes } from '../../plan/review/plan-notes.ts';
 import { downtimeText, type RolloutNeeds } from '../../plan/review/plan-room.ts';
@@ -213,8 +213,9 @@ export function inWindow({ windowSeconds, dataSeconds }: Report): string {
  */
 export function reasonText(change: Change, report: Report, isBrief = false): string {
   const { entry } = change;
-  const question = isBrief ? '' : heldCutSentences(entry).join(' ');
-  if (entry.heldCut && isOnlyQuestion(entry)) return question || briefHeldText(entry.heldCut);
+  const held = heldCutText(change.review);
+  if (held && isOnlyQuestion(entry)) return held;
+  const question = isBrief ? undefined : held;
   const [own, busier] = [
     ownReasonText(entry.heldCut ? { ...change, entry: ordinaryEntry(entry) } : change, report),
     busierNote(entry),

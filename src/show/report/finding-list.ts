@@ -3,15 +3,15 @@
 import { sortBy } from '../../base/foundation/sort.ts';
 import { capitalized, count } from '../../base/foundation/words.ts';
 import { findingName } from '../../explain/sizing/growth-text.ts';
-import { heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import { busierSentence, ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
 import type { Finding } from '../../plan/review/findings.ts';
 import { flaggedCutOf } from '../../plan/review/flagged-cut.ts';
+import { heldCutText } from '../../plan/review/open-decisions.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
-import { questionAbout } from '../../plan/review/workload-sizing.ts';
+import { decisionAbout } from '../../plan/review/workload-sizing.ts';
 import { changeGroups, inWindow, ownReasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
 import { askedWorkloads } from './first-page.ts';
@@ -144,11 +144,11 @@ function statementsOn(
   if (cache) found.push({ title: 'Cache', text: cache });
   const busier = busierSentence(entry);
   if (busier) found.push({ title: 'Busier cluster', text: busier });
-  if (entry?.heldCut && !isAsked)
-    found.push({ title: 'Earlier peak', text: heldCutSentences(entry).join(' ') });
+  const held = workload && !isAsked && heldCutText(workload);
+  if (held) found.push({ title: 'Earlier peak', text: held });
   if (entry?.note === undefined) return found;
   const { note, killFix } = entry;
-  const said = (workload?.largeRaise && questionAbout(workload)?.step) || note;
+  const said = (workload?.largeRaise && decisionAbout(workload)?.question.slice(1)) || note;
   const isSaid = findings.some(
     ({ id, remedy }) => id === 'leak_trend' || (id === 'oom_killed' && killFix) || remedy.includes(said),
   );

@@ -2,9 +2,9 @@
 
 import { sortBy } from '../../base/foundation/sort.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
-import { heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import { isOnlyQuestion, noteSentence, ordinaryEntry } from '../../explain/sizing/plan-entry.ts';
 import { peaksOverRequest } from '../../explain/sizing/time-over.ts';
+import { heldCutText } from '../../plan/review/open-decisions.ts';
 import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { type Change, changeGroups } from './change-list.ts';
 import type { Report, Section } from './report.ts';
@@ -42,7 +42,7 @@ export function decisionSection(report: Report): Section {
   const lines = open.slice(0, maxDecisions).map(({ review, entry }) => {
     const { note } = entry.heldCut ? ordinaryEntry(entry) : entry;
     const isAsked = note !== undefined && entry.status !== 'ready';
-    return `${nameOf(review)}: ${sentences(isAsked && noteSentence(note), ...heldCutSentences(entry)).join(' ')}`;
+    return `${nameOf(review)}: ${sentences(isAsked && noteSentence(note), heldCutText(review)).join(' ')}`;
   });
   const more = open.length - lines.length;
   return {

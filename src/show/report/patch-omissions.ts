@@ -3,10 +3,10 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { podNames } from '../../explain/advice/planner/trial.ts';
-import { heldCutSentences } from '../../explain/sizing/held-cut.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import { freedWith } from '../../plan/review/flagged-cut.ts';
 import { keptLimitText } from '../../plan/review/kill-findings.ts';
+import { heldCutText } from '../../plan/review/open-decisions.ts';
 import { type ReviewPatch, sizedParts } from '../../plan/review/patch-plan.ts';
 import { namesOf, type PatchSet } from '../../plan/review/patch-set.ts';
 import { needsHigherLimit } from '../../plan/review/plan-notes.ts';
@@ -85,7 +85,7 @@ export function cautionNotes(
 
 function heldCutNotes({ workloads }: ScopedReview): readonly string[] {
   return workloads.flatMap((one) =>
-    one.heldCut ? `An earlier peak holds ${nameOf(one)} back. ${heldCutSentences(one).join(' ')}` : [],
+    one.heldCut ? `An earlier peak holds ${nameOf(one)} back. ${heldCutText(one)}` : [],
   );
 }
 

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { planRequest } from '../../../src/explain/advice/planner/pod-request.ts';
 import { killFix } from '../../../src/explain/advice/remedies/kill-fix.ts';
 import { reviewWords } from '../../../src/explain/commands/spelling.ts';
+import { decide, decisionIn } from '../../../src/explain/decisions/decide.ts';
 import { summarizeHourlyPeaks } from '../../../src/explain/sizing/hourly-peaks.ts';
 import { largeRaiseOf, largeRaiseReview } from '../../../src/explain/sizing/large-raise.ts';
 import { findOtherDays } from '../../../src/explain/sizing/ordinary-days.ts';
-import { ownerQuestion } from '../../../src/explain/sizing/owner-question.ts';
 import { excessNote } from '../../../src/plan/review/excess-note.ts';
 import type { RankedNode } from '../../../src/rank/ranking/ranked-node.ts';
 import type { Snapshot } from '../../../src/rank/ranking/snapshot.ts';
@@ -19,6 +19,9 @@ import { mi } from '../../plan/review/sample-review.ts';
 
 const weekOf = (median: number, peak: number) =>
   summarizeHourlyPeaks([median, median, peak].map(mi), undefined);
+
+const workload = { cluster: undefined, namespace: 'shop', kind: 'Deployment', name: 'feed' };
+const stepsOf = (facts: Parameters<typeof decide>[0]) => decide(facts)?.answers.map(({ step }) => step);
 
 test.each([
   { name: 'three times the request and 4 GiB more is large', from: 2048, to: 6144, wantLarge: true },
@@ -40,15 +43,14 @@ test.each([
 
 test('a peak that no node has room for is a question, however large the request is', () => {
   const facts = {
+    workload,
     isUnbounded: true,
     hourly: weekOf(12_000, 25_100),
     requestBytes: mi(20_480),
     abstention: 'too_large_for_nodes',
   } as const;
-  expect(ownerQuestion(facts)?.step).toBe(
-    'if it needs that much, use larger nodes, because no node has room; if not, set a limit against a leak or a runaway',
-  );
-  expect(ownerQuestion({ ...facts, isUnbounded: undefined })).toBeUndefined();
+  expect(stepsOf(facts)).toEqual([noRoom, 'Keep 20480Mi, and set a memory limit.']);
+  expect(decide({ ...facts, isUnbounded: undefined })).toBeUndefined();
 });
 
 test('other days give no lower amount once the peak has lasted for hours', () => {
@@ -78,43 +80,43 @@ test.each([
 ])('$name is not what the other days need, and the peak keeps its date', ({ usageAt, wantHour }) => {
   const hours = Array.from({ length: 168 }, (_, hour) => mi(usageAt(hour)));
   const facts = {
+    workload,
     isUnbounded: true,
     hourly: summarizeHourlyPeaks(hours, undefined),
     otherDays: findOtherDays({ hours }, 0.15),
     recommendedRequestBytes: mi(13_312),
   } as const;
-  expect(ownerQuestion(facts, { ageOf: (hour) => `in hour ${hour}` })).toMatchObject({
-    peak: `it peaked at 11.7Gi in hour ${wantHour}`,
-    otherDays: 'on a typical day, it peaks at 600Mi',
-    answers: { others: ['if not, set a limit against a leak or a runaway'] },
-  });
+  expect(decide(facts)?.facts).toEqual([
+    `It peaked at 11.7Gi on Jan ${wantHour / 24}.`,
+    'On a typical day, it peaks at 600Mi.',
+  ]);
+  expect(stepsOf(facts)?.[1]).toBe('Leave it without a request, and set a memory limit.');
 });
 
 test.each([
-  { name: 'a flat week', highDays: 7, days: 7, want: 'on most days, it peaks about as high' },
-  { name: 'two high days', highDays: 2, days: 7, want: 'on a typical day, it peaks at 600Mi' },
-  { name: 'a single day', highDays: 1, days: 1, want: undefined },
+  { name: 'a flat week', highDays: 7, days: 7, want: ['On most days, it peaks about as high.'] },
+  { name: 'two high days', highDays: 2, days: 7, want: ['On a typical day, it peaks at 600Mi.'] },
+  { name: 'a single day', highDays: 1, days: 1, want: [] },
 ])('only most of several days are called about as high: $name', ({ highDays, days, want }) => {
   const hours = Array.from({ length: 24 * days }, (_, hour) => mi(hour < 24 * highDays ? 6000 : 600));
   const hourly = summarizeHourlyPeaks(hours, undefined);
-  const question = ownerQuestion({ isUnbounded: true, hourly, recommendedRequestBytes: mi(6656) });
-  expect(question).toMatchObject({ peak: 'it peaked at 6000Mi', otherDays: want });
+  const decision = decide({ workload, isUnbounded: true, hourly, recommendedRequestBytes: mi(6656) });
+  expect(decision?.facts).toEqual(['It peaked at 6000Mi.', ...want]);
 });
 
 const otherDays = { peakHour: 0, peakBytes: mi(4000), requestBytes: mi(4608) };
 
-test('in a fleet, the command for a large raise names its cluster in metrics and on screens', () => {
+test('in a fleet, the command for a large raise names its cluster', () => {
   const { chosen } = sampleFleet({
     eu: { request: 1024, peak: 10_000, facts: { isUnbounded: true } },
     us: { request: 1024, peak: 900 },
   });
   const snapshot = chosen.pools as Snapshot;
-  const command = 'evictrank review eu/shop/api --include-large';
-  expect(
-    [...renderSnapshot(snapshot, 0)].join('').match(/^evictrank_workload_excess_info.*/m)?.[0],
-  ).toContain(command);
   const summary = snapshot.workloads.find(({ isUnbounded }) => isUnbounded) as WorkloadSummary;
-  expect(requestAdviceOf(summary, snapshot)?.note).toContain(command);
+  expect(decisionIn(snapshot, summary)?.answers.map(({ copy }) => copy?.text)).toEqual([
+    'kubectl evictrank review eu/shop/api --patch --include-large',
+    '- {workload: shop/api, cluster: "eu", cap: 1024Mi, reason: ""}',
+  ]);
 });
 
 test('in a fleet, a command that lists no workloads still agrees for only one cluster', () => {
@@ -144,19 +146,16 @@ test('the API, the alerts and the pod ask about a large raise, and the metrics k
   const ranked = node?.pods[0];
   if (!summary || !node || !ranked) throw new Error('the sample has no pod');
   const step =
-    'If it needs its highest peak, request 11500Mi, but first check the room with evictrank review shop/feed --include-large. If not, request 4608Mi, and set a limit.';
-  const paragraph = `It peaked at 9.8Gi. On other days, it peaks at 4000Mi. ${step}`;
-  const note =
-    'it peaked at 9.8Gi; on other days, it peaks at 4000Mi. If it needs its highest peak, request 11500Mi (see evictrank review shop/feed --include-large); if not, request 4608Mi, and set a limit';
+    'Does it need 9.8Gi per pod? If so, request 11500Mi, which adds 10.2 GiB. If not, request 4608Mi, which adds 3.5 GiB, and set a memory limit.';
+  const paragraph = `It peaked at 9.8Gi on Dec 31. On other days, it peaks at 4000Mi. ${step}`;
+  const note = `i${paragraph.slice(1, -1)}`;
   expect(requestAdviceOf(summary, snapshot)).toMatchObject({
     step: 'Decide how much it should request',
-    note: `${step} Only a limit keeps it from filling its node.`,
-    answers: {
-      first: 'If it needs its highest peak, request 11500Mi. This checks the room, and prints the change:',
-      command: 'kubectl evictrank review -n shop feed --patch --include-large',
-      others: 'If not, request 4608Mi, and set a limit. Only a limit keeps it from filling its node.',
-    },
+    note: step,
   });
+  expect(decisionIn(snapshot, summary)?.answers[0].copy?.text).toBe(
+    'kubectl evictrank review -n shop feed --patch --include-large',
+  );
   expect(requestAdviceOf({ ...summary, replicas: 0 }, snapshot)).toEqual(requestAdviceOf(summary, snapshot));
   expect(workloadListOf(snapshot, {}).workloads).toMatchObject([
     { status: 'needs_decision', plannedRequestBytes: null, recommendedRequestBytes: mi(11_500) },
@@ -174,13 +173,17 @@ test('the API, the alerts and the pod ask about a large raise, and the metrics k
 
 const large = {
   isUnbounded: true,
-  workload: { cluster: undefined, namespace: 'shop', kind: 'Deployment', name: 'feed' },
+  workload,
   hourly: weekOf(4000, 10_000),
   requestBytes: mi(1024),
   recommendedRequestBytes: mi(11_264),
   otherDays,
 } as const;
-const check = '(see evictrank review shop/feed --include-large)';
+const raise = 'Request 11264Mi, which adds 10 GiB.';
+const [keep, noRoom] = [
+  'Keep 1024Mi, and set a memory limit.',
+  'Use larger nodes, because none has room for that request.',
+];
 const rarePeak = { peakHours: [0], coveringRequestBytes: mi(11_264), hitLimit: false, isUnlimited: true };
 
 test.each([
@@ -190,28 +193,27 @@ test.each([
       hourly: weekOf(8000, 10_000),
       otherDays: { ...otherDays, peakBytes: mi(9500), requestBytes: mi(10_752) },
     },
-    wantStep: `if it needs that much, request 11264Mi ${check}; if not, set a limit against a leak or a runaway`,
+    wantSteps: [raise, keep],
   },
   {
     name: 'no other day',
     facts: { otherDays: undefined },
-    wantStep: `if it needs that much, request 11264Mi ${check}; if not, set a limit against a leak or a runaway`,
+    wantSteps: [raise, keep],
   },
   {
     name: 'other days within the request',
     facts: { otherDays: { ...otherDays, peakBytes: mi(500), requestBytes: mi(768) } },
-    wantStep: `if it needs its highest peak, request 11264Mi ${check}; if not, keep 1024Mi, and set a limit`,
+    wantSteps: [raise, keep],
   },
   {
     name: 'a floor above the other days',
     facts: { exception: { workload: 'shop/feed', reason: 'import', isIgnored: false, floorBytes: mi(5000) } },
-    wantStep: `if it needs its highest peak, request 11264Mi ${check}; if not, request 5000Mi, and set a limit`,
+    wantSteps: [raise, 'Request 5000Mi, which adds 3.9 GiB, and set a memory limit.'],
   },
   {
     name: 'a peak that fits no node',
     facts: { recommendedRequestBytes: undefined, abstention: 'too_large_for_nodes' as const },
-    wantStep:
-      'if it needs its highest peak, use larger nodes, because no node has room; if not, request 4608Mi, and set a limit',
+    wantSteps: [noRoom, 'Request 4608Mi, which adds 3.5 GiB, and set a memory limit.'],
   },
   {
     name: 'other days that fit no node either',
@@ -220,8 +222,7 @@ test.each([
       abstention: 'too_large_for_nodes' as const,
       nodeRoomBytes: mi(4600),
     },
-    wantStep:
-      'if it needs that much, use larger nodes, because no node has room; if not, set a limit against a leak or a runaway',
+    wantSteps: [noRoom, keep],
   },
   {
     name: 'a rare peak that fits no node',
@@ -231,18 +232,18 @@ test.each([
       recommendedRequestBytes: mi(1024),
       nodeRoomBytes: mi(11_000),
     },
-    wantStep: 'keep 1024Mi, or use larger nodes if it needs its highest peak',
+    wantSteps: [noRoom, keep],
   },
   {
     name: 'a rare peak above a raise',
     facts: { rarePeak, usualPeakBytes: mi(2000), recommendedRequestBytes: mi(2304) },
-    wantStep: 'request 2304Mi, or request 11264Mi if it needs its highest peak',
+    wantSteps: [raise, 'Request 2304Mi, which adds 1.3 GiB, and set a memory limit.'],
   },
   {
     name: 'a rare peak above a large raise',
     facts: { rarePeak, usualPeakBytes: mi(5000), recommendedRequestBytes: mi(5632) },
-    wantStep: `if it needs what it uses on other days, request 5632Mi ${check}; if it needs its highest peak, request 11264Mi; if neither, set a limit against a leak or a runaway`,
+    wantSteps: ['Request 5632Mi, which adds 4.5 GiB.', keep],
   },
-])('the step has an amount for each answer with $name', ({ facts, wantStep }) => {
-  expect(ownerQuestion({ ...large, ...facts })?.step).toBe(wantStep);
+])('each answer has its amount with $name', ({ facts, wantSteps }) => {
+  expect(stepsOf({ ...large, ...facts })).toEqual(wantSteps);
 });

@@ -37,10 +37,10 @@ function textsOf(week: Week, moreFacts: Partial<ReviewFacts> = {}): Texts {
   const [summary] = snapshot.workloads;
   const [change] = changeGroups(report).flatMap(({ shown }) => shown);
   if (summary === undefined || change === undefined) throw new Error('the week has no change');
-  const { why, note, answers } = requestAdviceOf(summary, { ...snapshot, plan }) ?? {};
+  const { why, note } = requestAdviceOf(summary, { ...snapshot, plan }) ?? {};
   return {
     row: reasonText(change, report),
-    screen: [why, answers?.first ?? note].join(' '),
+    screen: [why, note].join(' '),
     alert: excessNote(summary, change.entry) ?? '',
     patch: reviewPatches(report).replaceAll('\n# ', ' '),
   };

@@ -1,6 +1,6 @@
 /** Runs the real sizing and plan on one week, at one moment. */
 
-import { ownerQuestion } from '../../../src/explain/sizing/owner-question.ts';
+import { decide, doubtsPeak } from '../../../src/explain/decisions/decide.ts';
 import type { PlanEntry } from '../../../src/explain/sizing/plan-entry.ts';
 import { buildFacts } from '../../../src/plan/review/facts.ts';
 import { planEntries, planOf } from '../../../src/plan/review/plan.ts';
@@ -22,7 +22,7 @@ export interface WeekAdvice {
   readonly summary: WorkloadSummary;
   /** A workload that can stay as it is has no entry. */
   readonly entry: PlanEntry | undefined;
-  /** The step of the question for its owner, if there is one. */
+  /** The steps of the decision about its peak, if there is one. */
   readonly question: string | undefined;
   /** The step and the note that the workload's screen and page show. */
   readonly step: string;
@@ -40,7 +40,7 @@ export function adviceFor(week: Week, moment: Moment): WeekAdvice {
   return {
     summary,
     entry: plan.get(workloadKeyText(summary.workload)),
-    question: ownerQuestion(summary)?.step,
+    question: questionAbout(summary),
     step: `${step ?? ''}. ${note ?? ''}`,
   };
 }
@@ -104,4 +104,9 @@ function nodeWith(name: string, pods: readonly Pod[]): Node {
     restrictions: { maxPods: 110, isCordoned: false, taints: [] },
     workingSetBytes: pods.reduce((sum, { usageBytes = 0 }) => sum + usageBytes, 0),
   });
+}
+
+function questionAbout(summary: WorkloadSummary): string | undefined {
+  const decision = decide(summary);
+  return doubtsPeak(decision) ? decision.answers.map(({ step }) => step).join(' ') : undefined;
 }

@@ -29,16 +29,13 @@ export const decisionAnswer = z.object({
 });
 export type DecisionAnswer = z.infer<typeof decisionAnswer>;
 
-export function decisionFields({ facts, answers, note, ...rest }: Decision): DecisionAnswer {
-  return {
-    ...rest,
-    facts: [...facts],
-    answers: answers.map((one) => ({
-      ...one,
-      requestBytes: one.requestBytes ?? null,
-      changeBytes: one.changeBytes ?? null,
-      copy: one.copy ?? null,
-    })),
-    note: note ?? null,
-  };
+export function decisionField(decision: Decision | undefined): { readonly decision?: DecisionAnswer } {
+  if (decision === undefined) return {};
+  const answers = decision.answers.map((one) => ({
+    ...one,
+    requestBytes: one.requestBytes ?? null,
+    changeBytes: one.changeBytes ?? null,
+    copy: one.copy ?? null,
+  }));
+  return { decision: { ...decision, facts: [...decision.facts], answers, note: decision.note ?? null } };
 }

@@ -5,6 +5,7 @@ import { spreadsheetText } from '../../../base/foundation/text.ts';
 import { rankFields } from '../../../base/kubelet/place.ts';
 import { nearestName } from '../../../explain/advice/names/nearest-name.ts';
 import { workloadRatio } from '../../../explain/advice/words/ratio-wording.ts';
+import { decisionIn } from '../../../explain/decisions/decide.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { dailyPeaksOf } from '../../../explain/sizing/day-row.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
@@ -32,6 +33,7 @@ import { isRunOfFamily, type WorkloadSummary } from '../../../rank/ranking/workl
 import { isNeverEvicted, isOnlyKilled, standingIn } from '../../../rank/ranking/workload-standings.ts';
 import { podPeaks } from '../pods/pods.ts';
 import { answerSchemas, bytesOrNull, cluster, clusterField, time, type Unwritten } from '../schema.ts';
+import { decisionAnswer, decisionField } from './decision.ts';
 import {
   busierFields,
   busierRow,
@@ -132,6 +134,7 @@ const workloadRow = z.object({
     .string()
     .optional()
     .describe('The peak and date of the last run, for a job that had none in the window.'),
+  decision: decisionAnswer.optional().describe('A question that only its owner can answer.'),
   dailyPeaks: z
     .array(dailyPeak)
     .optional()
@@ -235,6 +238,7 @@ export function workloadListOf(
     ...planFields(entryOf(summary)),
     ...busierFields(entryOf(summary)),
     ...rowFields(rowOf(summary), entryOf(summary)),
+    ...decisionField(decisionIn(snapshot, summary)),
     ...(name !== undefined && summary.lookBack?.row && { dailyPeaks: dailyPeaksOf(summary) }),
   }));
   // The runs of a family have its status and its patch, but only the family has a row.
@@ -337,7 +341,7 @@ function runAmounts({ changeBytes, ...amounts }: WorkloadAmounts, share: number)
 /** The CSV has a header, and leaves unknown numbers empty. `cluster` is a column only if a cluster label is configured. */
 export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClusterLabel }: Snapshot): string {
   const columns = Object.keys(workloadRow.shape).filter(
-    (column) => column !== 'dailyPeaks' && (hasClusterLabel || column !== 'cluster'),
+    (column) => !['decision', 'dailyPeaks'].includes(column) && (hasClusterLabel || column !== 'cluster'),
   );
   // Spreadsheets would run names that start with = or @ as formulas.
   const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));
@@ -356,6 +360,7 @@ export function workloadFigures(
   | 'changeBytes'
   | 'exception'
   | 'alertCondition'
+  | 'decision'
   | 'dailyPeaks'
   | keyof typeof planRow.shape
   | keyof typeof standingRow.shape

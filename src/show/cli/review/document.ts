@@ -8,6 +8,7 @@ import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { abstentionText } from '../../../explain/sizing/recommendation.ts';
 import type { NodePool } from '../../../plan/placement/node-pools.ts';
 import type { ScopedReview } from '../../../plan/review/choice.ts';
+import { decisionOf } from '../../../plan/review/open-decisions.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import { boundsExceededByReview } from '../../../plan/review/raises.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
@@ -17,6 +18,7 @@ import { factRows } from '../../../rank/inputs/facts/rows.ts';
 import { earliestRank } from '../../../rank/ranking/workload-standings.ts';
 import { capacityRows } from '../../answers/pools/pool-rows.ts';
 import { clusterField } from '../../answers/schema.ts';
+import { decisionField } from '../../answers/workloads/decision.ts';
 import {
   busierFields,
   busierRow,
@@ -126,6 +128,7 @@ export function reviewDocument(review: Report, evaluatedAtMs: number) {
       lookBack: one.lookBack ? lookBackFields(one.lookBack) : null,
       ...busierFields(entryOf(one, review)),
       ...rowFields(shownRow(one, review), entryOf(one, review)),
+      ...decisionField(decisionOf(one, review)),
       dailyPeaks: one.lookBack?.row ? dailyPeaksOf(one) : null,
     })),
   };

@@ -6,7 +6,6 @@ import { count, enumerate, sentences, windowName } from '../../../base/foundatio
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
 import { countedPods, isIdleAllDay, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { exceptSkippedDays } from '../../../explain/sizing/exceptions.ts';
-import { heldCutSentences } from '../../../explain/sizing/held-cut.ts';
 import { coverageText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { ordinaryEntry, type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
@@ -20,6 +19,7 @@ import {
   nameInFleet,
 } from '../../../plan/review/fleet-plan.ts';
 import { keptLimitText } from '../../../plan/review/kill-findings.ts';
+import { heldCutText } from '../../../plan/review/open-decisions.ts';
 import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { planOf } from '../../../plan/review/plan.ts';
 import { restartNotes } from '../../../plan/review/plan-notes.ts';
@@ -163,7 +163,7 @@ function questionsIn({ chosen }: FleetPlan): readonly string[] {
   const held = chosen.workloads.filter(({ heldCut }) => heldCut);
   const largest = sortBy(held, ({ heldCut }) => heldCut?.freedBytes, { isDescending: true });
   return sentences(
-    ...largest.slice(0, maxQuestions).map((one) => `${nameOf(one)}: ${heldCutSentences(one).join(' ')}`),
+    ...largest.slice(0, maxQuestions).map((one) => `${nameOf(one)}: ${heldCutText(one)}`),
     held.length > maxQuestions && `An earlier peak holds ${held.length - maxQuestions} more back.`,
   );
 }

@@ -4,9 +4,10 @@ import { formatAmount } from '../../../base/foundation/byte-text.ts';
 import { mebibyte } from '../../../base/foundation/byte-units.ts';
 import { percentText } from '../../../base/foundation/percent-text.ts';
 import { sentences } from '../../../base/foundation/words.ts';
+import { decide } from '../../../explain/decisions/decide.ts';
+import { decisionText } from '../../../explain/decisions/decision-text.ts';
 import { podTotalNote } from '../../../explain/sizing/container-text.ts';
 import { countedPods, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
-import { heldCutSentences } from '../../../explain/sizing/held-cut.ts';
 import {
   advisedTotalBytes,
   busierSentence,
@@ -52,7 +53,8 @@ function cutNote(planned: PlannedWorkload): string | undefined {
   const [peak, request] = [peakBytes, requestBytes].map(formatAmount);
   const advised = `${Math.round(advisedBytes / mebibyte)}Mi`;
   const usage = `It peaked at ${percentText(peakBytes / requestBytes)} of its request (${peak} of ${request}).`;
-  const question = heldCutSentences(planned.entry);
+  const decision = planned.entry?.heldCut && decide(planned.summary, planned);
+  const question = sentences(decision && decisionText(decision));
   if (planned.entry?.requestBytes === undefined) {
     const reason = planned.entry?.limitFlag
       ? `Its limit equals its request, and ${startDoubt}.`

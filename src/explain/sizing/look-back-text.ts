@@ -3,8 +3,9 @@
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { peakText } from '../../base/foundation/peak.ts';
 import { hourMs } from '../../base/foundation/time.ts';
-import { count } from '../../base/foundation/words.ts';
+import { count, enumerate } from '../../base/foundation/words.ts';
 import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
+import { dailyPeaksOf } from './day-row.ts';
 import type { ExceptedFacts } from './gate.ts';
 import { type Recommendation, recommendRequest } from './recommendation.ts';
 
@@ -56,6 +57,22 @@ export function coveredDays({ lookBack, hourly }: Looked): number {
 
 export function coveredDaysText(facts: Looked): string {
   return `${count(coveredDays(facts), 'day')}${facts.exception?.skippedDays ? ' without the skipped ones' : ''}`;
+}
+
+/** A month and a weekend can lie between two month ends. */
+const daysForMonth = 35;
+
+/** Ends a sentence about the days that lower requests cover. */
+export function monthlyCaveat(days: number): string {
+  return days < daysForMonth ? ', so a monthly peak may be missing' : '';
+}
+
+/** Returns a sentence about the highest peak that the workload's exception skips, if its days were read. */
+export function skippedPeakText(facts: Pick<Looked, 'lookBack' | 'exception'>): string | undefined {
+  const peaks = dailyPeaksOf(facts).flatMap(({ isSkipped, peakBytes }) => (isSkipped && peakBytes) || []);
+  if (peaks.length === 0) return undefined;
+  const { skippedDays = [], reason = '' } = facts.exception ?? {};
+  return `It used ${formatMebibytes(Math.max(...peaks))} on the skipped days, ${enumerate(skippedDays)}: ${reason.replace(/\.$/, '')}.`;
 }
 
 /** The sentence next to a lower request that can be copied. */

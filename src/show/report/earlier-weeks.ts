@@ -3,7 +3,7 @@
 import { count } from '../../base/foundation/words.ts';
 import { countGaps } from '../../explain/sizing/day-row.ts';
 import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
-import { coveredDays } from '../../explain/sizing/look-back-text.ts';
+import { coveredDays, monthlyCaveat } from '../../explain/sizing/look-back-text.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
@@ -19,5 +19,5 @@ export function coveredText(lowered: readonly WorkloadReview[]): string | undefi
   const mostDays = days.reduce((a, b) => Math.max(a, b));
   const areTheLast =
     days.every((one) => one === mostDays) && !lowered.some(({ lookBack }) => countGaps(lookBack?.row) > 0);
-  return `Lower requests cover ${areTheLast ? 'the last' : 'up to'} ${count(mostDays, 'day')}${lowered.map(exceptSkippedDays).find(Boolean) ?? ''}.`;
+  return `Lower requests cover ${areTheLast ? 'the last' : 'up to'} ${count(mostDays, 'day')}${lowered.map(exceptSkippedDays).find(Boolean) ?? ''}${monthlyCaveat(Math.min(...new Set(days)))}.`;
 }

@@ -52,12 +52,10 @@ describe('if few pods have the peak', () => {
   test('the question says what the others use, and not that most days are as high', () => {
     const { row, screen, alert } = textsOf(weekOf('one stuck pod', 10));
     expect(row).toBe(
-      `${fact}. If it needs that much, request 6656Mi (see evictrank review apps/app --include-large); if not, set a limit against a leak or a runaway.`,
+      `${fact}. Does it need 6000Mi per pod? If so, request 6656Mi, which adds 50 GiB. If not, keep 1536Mi, and set a memory limit.`,
     );
-    expect(screen).toContain(
-      '1 of 10 pods peaked at 6000Mi within the last two hours, and the others at 1280Mi. If it',
-    );
-    expect(alert).toMatch(new RegExp(`^${fact}\\. If it`));
+    expect(screen).toContain(`${fact}. Does it`);
+    expect(alert).toMatch(new RegExp(`^${fact}\\. Does it`));
   });
 
   test('a workload with a limit keeps its patch, and each view of that patch says so too', () => {
@@ -120,8 +118,8 @@ describe('a question says where to set its amount', () => {
 });
 
 test.each([
-  { limit: 8400, want: 'request 8832Mi with a limit that allows it if' },
-  { limit: 12_288, want: 'request 8832Mi if' },
+  { limit: 8400, want: 'request 8832Mi, which adds 7.1 GiB, with a limit that allows it.' },
+  { limit: 12_288, want: 'request 8832Mi, which adds 7.1 GiB. If not' },
 ])('a rare peak needs a higher limit only if that of $limit is too low', ({ limit, want }) => {
   expect(textsOf(weekOf('one runaway', 1, limit)).screen).toContain(want);
 });

@@ -14,7 +14,13 @@ import { exceptSkippedDays } from '../../../explain/sizing/exceptions.ts';
 import { killedNeedBytes } from '../../../explain/sizing/gate.ts';
 import { coversDay } from '../../../explain/sizing/hourly-peaks.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
-import { coveredDaysText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
+import {
+  coveredDays,
+  coveredDaysText,
+  decidingPeakText,
+  monthlyCaveat,
+  skippedPeakText,
+} from '../../../explain/sizing/look-back-text.ts';
 import {
   advisedChange,
   advisedTotalBytes,
@@ -108,7 +114,11 @@ function changeAdviceOf(
     );
   const fewPods = fewPodsNote(summary, bytes);
   const why =
-    sentences(whyAmount(bytes, summary, snapshot), fewPods && noteSentence(fewPods)).join(' ') || undefined;
+    sentences(
+      whyAmount(bytes, summary, snapshot),
+      bytes < nowBytes && skippedPeakText(summary),
+      fewPods && noteSentence(fewPods),
+    ).join(' ') || undefined;
   const isAboveLimit = limitToRaise({ ...summary, recommendedRequestBytes: bytes }) !== undefined;
   const limit = entry?.killFix || isAboveLimit ? ', and the limit with it' : '';
   const isOpen = entry !== undefined && isUndecided(entry, bytes < nowBytes);
@@ -222,8 +232,9 @@ function recommendationReason(
     hourly === undefined
   )
     return exception && 'follows from its exception in the settings of evictrank';
+  const caveat = bytes < (summary.requestBytes ?? 0) ? monthlyCaveat(coveredDays(summary)) : '';
   if (byDefaultRules.setBy === 'earlier_peak')
-    return `covers its peak of ${decidingPeakText(summary, byDefaultRules)}, the highest in ${coveredDaysText(summary)}`;
+    return `covers its peak of ${decidingPeakText(summary, byDefaultRules)}, the highest in ${coveredDaysText(summary)}${caveat}`;
   if (byDefaultRules.setBy !== undefined)
     return bytes === byDefaultRules.requestBytes || byDefaultRules.setBy === 'one_spike'
       ? fixedReasons[byDefaultRules.setBy]
@@ -233,7 +244,8 @@ function recommendationReason(
     return `leaves room above the limit of ${formatMebibytes(killedBytes)} at which it was OOM-killed, because that limit hid what it needs`;
   const { peakBytes, medianBytes } = hourly;
   if (bytes < peakBytes) return undefined;
-  const covered = bytes < (summary.requestBytes ?? 0) ? `, and covers ${coveredDaysText(summary)}` : '';
+  const covered =
+    bytes < (summary.requestBytes ?? 0) ? `, and covers ${coveredDaysText(summary)}${caveat}` : '';
   const sum = `is its ${peakName(windowSeconds, [summary])} of ${formatAmount(peakBytes)} plus a margin of ${percentText(bytes / peakBytes - 1)}${covered || exceptSkippedDays(summary)}`;
   if (byDefaultRules.isMarginForKills) return `${sum}. OOM kills widen the margin`;
   if (requestMargin !== 'auto') return sum;

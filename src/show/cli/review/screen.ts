@@ -5,6 +5,7 @@ import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { findSystemUse } from '../../../explain/advice/causes/system-use.ts';
 import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { advisedChange } from '../../../explain/sizing/plan-entry.ts';
+import { decisionOf } from '../../../plan/review/open-decisions.ts';
 import { entryOf, planOf } from '../../../plan/review/plan.ts';
 import { type SavingCells, savingTable } from '../../../plan/review/saving-table.ts';
 import { fullName } from '../../../rank/cluster/names/names.ts';
@@ -30,7 +31,7 @@ import { uncheckedLine } from '../../report/unchecked.ts';
 import { unlistedAlerts } from '../../report/unlisted-alerts.ts';
 import { unsizedJobRemarks } from '../../report/unsized-jobs.ts';
 import { bar, fills } from '../terminal/charts.ts';
-import { type Block, commandField, field } from '../terminal/screen.ts';
+import { type Block, commandField, field, showsDetails } from '../terminal/screen.ts';
 import { type Column, tableParts, textWidth, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { withUnits } from '../terminal/typography.ts';
@@ -138,9 +139,17 @@ function planLines(groups: readonly ChangeGroup[], report: Report, layout: Layou
   };
   const lines = shown.flatMap((row, i) => [
     ...(row.heading === undefined ? [] : [colors.cyan(row.heading)]),
-    ...withReason(rowLines[i] ?? [], reasonText(row, report, isBrief)),
+    ...withReason(rowLines[i] ?? [], questionOnly(row, report, layout) ?? reasonText(row, report, isBrief)),
   ]);
   return [colors.dim(isOnSameLine ? `${titles.padEnd(indent)}WHY` : titles), ...lines];
+}
+
+/** The details have each decision with its facts and answers, so a row that says nothing else has only the question. */
+function questionOnly({ review, entry }: Change, report: Report, layout: Layout): string | undefined {
+  const hasChange = entry.ordinary?.status !== 'ready' || entry.requestBytes !== undefined;
+  return showsDetails(layout) && (review.largeRaise || !hasChange)
+    ? decisionOf(review, report)?.question
+    : undefined;
 }
 
 /** Returns what the patches add to the requests of the pods that run now. */

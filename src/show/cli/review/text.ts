@@ -3,6 +3,7 @@
 import { printable } from '../../../base/foundation/text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
+import { decisionsOf } from '../../../plan/review/open-decisions.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { nameOf } from '../../../plan/review/review.ts';
@@ -31,6 +32,7 @@ import { windowSection } from '../../report/window-events.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
 import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { answerLines } from '../views/decision.ts';
 import { poolDetails } from './pools.ts';
 import { listsAllChanges, reviewBlocks } from './screen.ts';
 
@@ -100,7 +102,15 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
   const first = partNames.filter(
     (name) => asked.includes(name) || (name === 'workloads' && report.source === 'snapshot'),
   );
+  const open = decisionsOf(report);
   const blocks = (): readonly Block[] => [
+    ...open.map(({ subject, decision }) =>
+      titled(
+        `${nameOf(subject)}: ${decision.question}`,
+        [...wrap(decision.facts.join(' '), layout), ...answerLines(decision, layout)],
+        layout,
+      ),
+    ),
     ...partNames.filter((name) => !first.includes(name)).map((name) => parts[name]),
     poolDetails(report, layout),
     ...(isWhole ? [] : [notReadySection(report)])
@@ -109,10 +119,11 @@ export function reviewText(report: Report, { command, asked = [] }: ReviewQuesti
       .map(sectionLines),
     titled('Notes', bullets(notes, layout), layout),
   ];
+  const details = first.length === 0 && found.length > 0 ? 'every change and finding' : 'all details';
   return withDetails(
     [...reviewBlocks(report, command, layout), ...first.map((name) => parts[name])],
     {
-      about: first.length === 0 && found.length > 0 ? 'every change and finding' : 'all details',
+      about: sentences(open.length > 0 && count(open.length, 'open decision'), details).join(', and '),
       blocks,
     },
     layout,

@@ -22,8 +22,11 @@ const levels = '▁▂▃▄▅▆▇';
  * The highest value of each stretch of time. A gap in the data is a dot.
  * @param values oldest first; NaN = no data.
  */
-export function sparkline(values: readonly number[], { bottom = 0, leastTop = 0 } = {}): string {
-  const width = Math.min(chartWidth, values.length);
+export function sparkline(
+  values: readonly number[],
+  { bottom = 0, leastTop = 0, mostWidth = chartWidth } = {},
+): string {
+  const width = Math.min(mostWidth, values.length);
   const top = Math.max(leastTop, ...values.filter(Number.isFinite));
   return Array.from({ length: width }, (_, i) => {
     const [start, end] = [i, i + 1].map((at) => Math.floor((at * values.length) / width));

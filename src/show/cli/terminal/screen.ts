@@ -28,6 +28,11 @@ function labeled(label: string, [first = '', ...more]: readonly string[], layout
   return [layout.colors.dim(label.padEnd(labelWidth)) + first.slice(labelWidth), ...more];
 }
 
+/** Continues a field with a line whose spaces matter, such as the axis of a chart. */
+export function plainField(text: string, { colors }: Layout): string[] {
+  return [margin + colors.dim(text)];
+}
+
 /** A command stays on one line, so that it can be copied. */
 export function commandField(label: string, command: string, layout: Layout): string[] {
   return labeled(label, [margin + layout.colors.cyan(printable(command))], layout);

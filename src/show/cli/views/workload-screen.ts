@@ -32,9 +32,18 @@ import { usageText } from '../../answers/workloads/usage-text.ts';
 import { noStepText, smallerPodText, waitingText } from '../../answers/workloads/workload-lead.ts';
 import { workloadFigures } from '../../answers/workloads/workloads.ts';
 import { sparkline } from '../terminal/charts.ts';
-import { type Block, field, screenText, stepLines, titled, withDetails } from '../terminal/screen.ts';
+import {
+  type Block,
+  field,
+  plainField,
+  screenText,
+  stepLines,
+  titled,
+  withDetails,
+} from '../terminal/screen.ts';
 import { wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
+import { dayChart } from './days.ts';
 import { answerLines } from './decision.ts';
 import { detailBlocks, explanationText } from './pod.ts';
 import { evictionLines, weekLines } from './pod-amounts.ts';
@@ -69,7 +78,7 @@ export function runningText(facts: WorkloadFacts & PodFacts, layout: Layout): st
     isUrgent ? podVerdict : wrap(killsBeganText(summary) ?? '', layout).filter(Boolean),
     leadLines(facts, advice, layout),
     [
-      ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, layout)),
+      ...(summary.leak ? weekLines(facts, layout) : historyLines(facts, advice, layout)),
       ...reasonLines(facts, killFix && advice ? { ...advice, note: undefined } : advice, layout),
       ...field('pods', podsText(workload.replicas, facts), layout),
       ...field('waiting', waitingText(summary.workload, facts.waiting), layout),
@@ -110,7 +119,7 @@ export function idleWorkloadText(facts: IdleFacts, layout: Layout): string {
   return screenText(
     leadLines(facts, advice, layout),
     [
-      ...historyLines(facts, layout),
+      ...historyLines(facts, advice, layout),
       ...reasonLines(facts, advice, layout),
       ...field('pods', lastRunText(facts), layout),
     ],
@@ -166,7 +175,12 @@ function leadLines(facts: WorkloadFacts, advice: AdviceInWords | undefined, layo
   return [...wrap(headline, layout).map(layout.colors.bold), ...wrap(told, layout)];
 }
 
-function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layout): Block {
+/** A lower request is shown with all the days that it covers, and any other with the window. */
+function historyLines(
+  { summary, snapshot, hours }: WorkloadFacts,
+  advice: AdviceInWords | undefined,
+  layout: Layout,
+): Block {
   const { requestBytes, limitBytes, oomKills, failedRuns } = summary;
   const amounts = sentences(
     requestBytes !== undefined && (requestBytes > 0 ? `request ${formatAmount(requestBytes)}` : 'no request'),
@@ -174,18 +188,27 @@ function historyLines({ summary, snapshot, hours }: WorkloadFacts, layout: Layou
     oomKills !== undefined && (oomKills > 0 ? count(oomKills, 'OOM kill') : 'no OOM kills'),
     failedRuns !== undefined && failedRunsText(failedRuns),
   ).join(', ');
-  const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
-  const { lookBack } = summary;
-  const hasHigherRun = summary.hourly && lookBack?.runs && lookBack.highDays;
-  const isNamed = hasHigherRun || snapshot.plan?.get(workloadKeyText(summary.workload))?.heldCut;
-  const earlier =
-    isNamed &&
-    lookBack?.peakBytes &&
-    `${sparkline([lookBack.peakBytes], { leastTop: requestBytes ?? 0 })}  ${earlierPeakText(lookBack)}`;
-  return [
-    ...field('earlier', earlier || undefined, layout),
-    ...field(spanText(1000 * periodSeconds(snapshot)), text, layout),
-  ];
+  const { heldCut } = snapshot.plan?.get(workloadKeyText(summary.workload)) ?? {};
+  const { lookBack, hourly } = summary;
+  const isCut = (advice?.requestBytes ?? Infinity) < (requestBytes ?? 0);
+  const hasHigherRun = hourly && lookBack?.runs && lookBack.highDays;
+  const days = isCut || heldCut || hasHigherRun ? dayChart(summary) : undefined;
+  if (days === undefined) {
+    const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
+    return field(spanText(1000 * periodSeconds(snapshot)), text, layout);
+  }
+  if (heldCut)
+    return [
+      ...field(days.label, `${days.line}  ${days.legend.join(', ')}`.trimEnd(), layout),
+      ...plainField(days.axis, layout),
+      ...field('', amounts, layout),
+    ];
+  const higherRun = hasHigherRun && `a run used ${earlierPeakText(lookBack)}`;
+  return field(
+    days.label,
+    `${days.line}  ${sentences(...days.legend, amounts, higherRun).join(', ')}`,
+    layout,
+  );
 }
 
 function needsLargerNodes({ summary, snapshot }: WorkloadFacts): boolean {

@@ -21,9 +21,10 @@ import { durationText } from './parts/amount.tsx';
 import { OtherClusterNotice, useCluster } from './parts/cluster-choice.tsx';
 import { Finder } from './parts/finder.tsx';
 import { Notice, PageHead } from './parts/layout.tsx';
+import { MissingAnswers } from './parts/missing-answers.tsx';
 import { PastBar, useFixedTime } from './parts/time.tsx';
 import { keepScrollPositions } from './scroll.ts';
-import { ServiceProvider, useService } from './service.tsx';
+import { ageSecondsOf, ServiceProvider, useService } from './service.tsx';
 
 const tabs = {
   overview: 'Overview',
@@ -91,6 +92,7 @@ function App() {
         <ServiceNotice />
         <OtherClusterNotice address={address} />
         {isTimeFixed && <Page key={address.path.join('/')} address={address} />}
+        <MissingAnswers address={address} />
       </main>
     </>
   );
@@ -129,12 +131,7 @@ function Freshness({ address }: { readonly address: Address }) {
 
 function ageText(status: Status | undefined): string {
   if (status === undefined) return 'Connecting';
-  return status.data === null ? 'No data yet' : `Data ${durationText(ageSecondsOf(status))} old`;
-}
-
-/** If the store has stalled, its last samples are older than the time at which they were evaluated. */
-function ageSecondsOf({ data, stale }: Status): number {
-  return Math.max(data?.ageSeconds ?? 0, (stale && data?.storeLagSeconds) || 0);
+  return status.data === null ? 'No data yet' : `Data ${durationText(ageSecondsOf(status.data))} old`;
 }
 
 /** What is wrong with the service or its data, once, at the top of every view. */
@@ -160,7 +157,7 @@ function ServiceNotice() {
   if (stale || lastRefresh.outcome === 'failed') {
     return (
       <Notice tone="warning" title={stale ? 'The data is old' : 'The last refresh failed'}>
-        {lastRefresh.error ?? `There has been no new data for ${durationText(ageSecondsOf(status))}.`}
+        {lastRefresh.error ?? `There has been no new data for ${durationText(ageSecondsOf(data))}.`}
       </Notice>
     );
   }

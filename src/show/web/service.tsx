@@ -4,6 +4,7 @@ import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { arePeaksKnown, periodName } from '../../rank/ranking/window-coverage.ts';
 import type { ProblemDetails } from '../answers/schema.ts';
 import type { Status } from '../answers/status.ts';
+import { useListed } from './open-requests.ts';
 
 /** The service rejected a request and gave a reason. */
 export class ProblemError extends Error {
@@ -74,6 +75,11 @@ export function usePeriodName(): string {
   return data ? periodName(data) : 'known';
 }
 
+/** The one age of the data. If the store has stalled, its last samples are older than the time at which they were evaluated. */
+export function ageSecondsOf({ ageSeconds, storeLagSeconds }: NonNullable<Status['data']>): number {
+  return Math.max(ageSeconds, storeLagSeconds ?? 0);
+}
+
 const pollMs = 5_000;
 /** A restart takes a second or two. */
 const retryMs = 1_000;
@@ -118,11 +124,24 @@ export const isLoading = ({ data, error }: Resource<unknown>): boolean =>
 
 const nothing = { data: undefined, error: undefined };
 
+interface ResourceOptions {
+  readonly body?: string;
+  /** For a costly request. A successful answer is then kept until the version changes. */
+  readonly version?: string;
+  /** Chooses the failures that the view explains itself. */
+  readonly isExplained?: (error: Error) => boolean;
+}
+
 /**
- * An answer of the API, requested again whenever there is new data. Without a path, nothing is requested.
- * @param version is for costly requests. A successful answer is then kept until the version changes.
+ * An answer of the API, requested again whenever there is new data. Without a path, nothing is requested. While it loads, and if
+ * it fails, the page says so.
+ * @param what completes "Loading …".
  */
-export function useResource<T>(path: string | undefined, body?: string, version?: string): Resource<T> {
+export function useResource<T>(
+  what: string,
+  path: string | undefined,
+  { body, version, isExplained }: ResourceOptions = {},
+): Resource<T> {
   const { generation } = useService();
   const question = `${path} ${body}`;
   const [answer, setAnswer] = useState<Resource<T> & { readonly question?: string }>(nothing);
@@ -152,5 +171,8 @@ export function useResource<T>(path: string | undefined, body?: string, version?
         }),
     );
   }, [question, version === undefined ? generation : `${version} ${failedIn.current}`]);
-  return answer.question === question ? answer : nothing;
+  const resource = answer.question === question ? answer : nothing;
+  const { error } = resource;
+  useListed(path !== undefined && (error ? !isExplained?.(error) : isLoading(resource)), { what, error });
+  return resource;
 }

@@ -154,6 +154,8 @@ describe('the page', () => {
     await page.goto(`${server.url}/#/nodes`);
     await page.getByText('There has been no new data for 12 min.').waitFor();
     expect(await page.locator('.freshness').textContent()).toBe('Data 12 min old');
+    await page.locator('.freshness').click();
+    await page.getByRole('definition').getByText('12 min').waitFor();
   });
 
   it('waits for the first data, and shows it', async () => {

@@ -5,8 +5,8 @@ import { apiHint, type FactRow, placeOf } from '../../../rank/inputs/facts/rows.
 import { knownWindowCoverage } from '../../../rank/ranking/window-coverage.ts';
 import type { Status } from '../../answers/status.ts';
 import { durationText } from '../parts/amount.tsx';
-import { Absent, Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
-import { useService } from '../service.tsx';
+import { Card, Facts, PageHead, sentence } from '../parts/layout.tsx';
+import { ageSecondsOf, useService } from '../service.tsx';
 
 /** Age and problems of the data, and which facts were read. `evictrank check` also lists the inputs. */
 export function DataPage() {
@@ -14,7 +14,7 @@ export function DataPage() {
   return (
     <>
       <PageHead title="Data" />
-      {status === undefined ? <Absent error={undefined} what="status" /> : <StatusView status={status} />}
+      {status && <StatusView status={status} />}
     </>
   );
 }
@@ -36,7 +36,7 @@ function StatusView({ status: { version, data, stale, lastRefresh } }: { readonl
             durationSeconds === null
               ? null
               : `${hasFailed ? 'failed after' : 'took'} ${durationSeconds.toFixed(1)} s`,
-          Age: data !== null && (isConnected ? durationText(data.ageSeconds) : null),
+          Age: data !== null && (isConnected ? durationText(ageSecondsOf(data)) : null),
           'History read': data !== null && historyText(data),
         }}
       />

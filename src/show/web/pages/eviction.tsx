@@ -23,7 +23,7 @@ export function EvictionPage({ address }: { readonly address: Address }) {
         title={`Why was ${path[2]} evicted?`}
         trail={[['History', viewAddress('evictions', address.scope)]]}
       />
-      <Answer to={apiPath(path, wanted)} what="explanation">
+      <Answer to={apiPath(path, wanted)} what="the explanation">
         {(eviction: PastEviction) => <Explained eviction={eviction} />}
       </Answer>
     </>

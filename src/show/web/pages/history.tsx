@@ -7,7 +7,6 @@ import { searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
 import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts';
 import { type Address, apiPath, replaceParameters, viewAddress } from '../address.ts';
-import { AbsentEnds } from '../parts/absent-ends.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { NameFilter, SearchField, SelectField } from '../parts/fields.tsx';
 import { IncidentRow } from '../parts/incident-row.tsx';
@@ -29,8 +28,8 @@ export function HistoryPage({ address }: { readonly address: Address }) {
   const since = address.parameters.get('since') ?? '7d';
   const search = address.parameters.get('search') ?? '';
   const namespace = address.parameters.get('namespace') ?? '';
-  const evicted = useResource<EvictionList>(apiPath(['evictions'], { since, cluster }));
-  const killed = useResource<KillList>(apiPath(['kills'], { since, cluster }));
+  const evicted = useResource<EvictionList>('evictions', apiPath(['evictions'], { since, cluster }));
+  const killed = useResource<KillList>('OOM kills', apiPath(['kills'], { since, cluster }));
   const { evictions = [], unattributed = [] } = evicted.data ?? {};
   const { kills = [] } = killed.data ?? {};
   const ends = filtered({ evictions, unattributed, kills }, search, namespace);
@@ -76,7 +75,6 @@ export function HistoryPage({ address }: { readonly address: Address }) {
         </p>
       </div>
       <Incidents incidents={incidentsOf(ends)} since={since} />
-      <AbsentEnds evictions={evicted} kills={killed} />
       <Sentences sentences={[...caveats]} />
     </>
   );

@@ -6,7 +6,7 @@ import type { EvictionMessage, MessageFinding } from '../../answers/incidents/ev
 import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts';
 import { type Address, apiPath, viewAddress } from '../address.ts';
 import { EvictionNotice } from '../parts/evicted-pods.tsx';
-import { Absent, Card, PageHead, Sentences } from '../parts/layout.tsx';
+import { Card, PageHead, Sentences } from '../parts/layout.tsx';
 import { isLoading, useResource } from '../service.tsx';
 
 /** Kept so that the back button returns to the explanation. */
@@ -16,16 +16,17 @@ let lastMessage = '';
 export function MessagePage({ address }: { readonly address: Address }): JSX.Element {
   const [message, setMessage] = useState(lastMessage);
   lastMessage = message;
-  const { data, error } = useResource<EvictionMessage>(
+  const { data } = useResource<EvictionMessage>(
+    'the explanation',
     message === '' ? undefined : apiPath(['eviction-messages']),
-    JSON.stringify({ message }),
+    { body: JSON.stringify({ message }) },
   );
   const { cluster } = address.scope;
   const namesPod = data !== undefined && [data, ...('others' in data ? data.others : [])].some(podOf);
   const evicted = useResource<EvictionList>(
+    'evictions',
     namesPod ? apiPath(['evictions'], { since: '7d', cluster }) : undefined,
   );
-  const evictions = evicted.data?.evictions;
   return (
     <>
       <PageHead title="Explain a message" trail={[['History', viewAddress('evictions', address.scope)]]} />
@@ -53,13 +54,10 @@ export function MessagePage({ address }: { readonly address: Address }): JSX.Ele
           </button>
         </div>
       </form>
-      {message !== '' &&
-        (data === undefined || (namesPod && isLoading(evicted)) ? (
-          <Absent error={error} what="explanation" />
-        ) : (
-          [data, ...('others' in data ? data.others : [])].map((one) => (
-            <Meaning key={JSON.stringify(one)} meaning={one} known={knownEviction(one, evictions)} />
-          ))
+      {data !== undefined &&
+        !(namesPod && isLoading(evicted)) &&
+        [data, ...('others' in data ? data.others : [])].map((one) => (
+          <Meaning key={JSON.stringify(one)} meaning={one} evictions={evicted.data?.evictions} />
         ))}
     </>
   );
@@ -91,13 +89,15 @@ const resourceOf = (signal: string): string | undefined =>
  */
 function Meaning({
   meaning,
-  known,
+  evictions,
 }: {
   readonly meaning: Finding;
-  readonly known: EvictionRow | undefined;
+  /** Undefined if they could not be read. Any remedy for a named pod may then be wrong. */
+  readonly evictions: readonly EvictionRow[] | undefined;
 }): JSX.Element {
   const isSure = podOf(meaning)?.includes('/');
-  const hasRemedies = !(known && isSure);
+  const known = knownEviction(meaning, evictions);
+  const hasRemedies = !podOf(meaning) || (evictions !== undefined && !(known && isSure));
   return (
     <Card title={'pod' in meaning && meaning.pod ? `Pod ${meaning.pod}` : 'Explanation'}>
       <p role="status">{meaning.summary}</p>

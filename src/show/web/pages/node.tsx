@@ -21,7 +21,7 @@ import { DangerLead, RecentEvictions, useDangers } from '../parts/danger-lead.ts
 import { DiskHour } from '../parts/disk-hour.tsx';
 import { SelectField } from '../parts/fields.tsx';
 import { LastHour } from '../parts/last-hour.tsx';
-import { Absent, Answer, Card, Facts, Fold, PageHead, sentence } from '../parts/layout.tsx';
+import { Answer, Card, Facts, Fold, PageHead, sentence } from '../parts/layout.tsx';
 import { PodLink, StateChip, WorkloadLink } from '../parts/names.tsx';
 import { Queue } from '../parts/queue.tsx';
 import { dangerQueue, queueLayout } from '../parts/queue-layout.ts';
@@ -35,7 +35,7 @@ import { killOrderColumns, orderColumns } from './pod-columns.tsx';
 /** Shows the node's dangers, each with the queue of pods and a command that helps, then the last hour and the eviction order. */
 export function NodePage({ address }: { readonly address: Address }) {
   const { path, scope } = address;
-  const lastHour = useResource<NodeMemory>(apiPath([...path, 'memory'], scope));
+  const lastHour = useResource<NodeMemory>('the last hour', apiPath([...path, 'memory'], scope));
   const dangers = useDangers(address);
   return (
     <>
@@ -45,7 +45,7 @@ export function NodePage({ address }: { readonly address: Address }) {
           Simulate
         </a>
       </PageHead>
-      <Answer to={apiPath(path, scope)} what="node">
+      <Answer to={apiPath(path, scope)} what="the node">
         {(node: NodeDetail) =>
           dangers && (
             <>
@@ -54,9 +54,7 @@ export function NodePage({ address }: { readonly address: Address }) {
               {!isAboutMemory(node) && <OtherSignals node={node} address={address} />}
               <Fold {...memoryFold(node)}>
                 <Card title={scope.at === null ? 'The last hour (UTC)' : 'The hour before (UTC)'}>
-                  {lastHour.data === undefined ? (
-                    <Absent error={lastHour.error} what="the last hour" />
-                  ) : (
+                  {lastHour.data && (
                     <LastHour
                       memory={lastHour.data}
                       scope={scope}
@@ -269,7 +267,10 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
   const isHistoryKnown = useHistoryKnown();
   const period = usePeriodName();
   const basis = (isHistoryKnown && parameters.get('basis')) || 'now';
-  const atPeaks = useResource<NodeDetail>(basis === 'now' ? undefined : apiPath(path, { ...scope, basis }));
+  const atPeaks = useResource<NodeDetail>(
+    'the order',
+    basis === 'now' ? undefined : apiPath(path, { ...scope, basis }),
+  );
   const shown = basis === 'now' ? node : atPeaks.data;
   return (
     <Card
@@ -292,9 +293,7 @@ function EvictionOrder({ node, address }: { readonly node: NodeDetail; readonly 
         Pods over their request first, then the lowest priority, then the most bytes over the request.{' '}
         {node.memoryException === null && node.kernelNote}
       </p>
-      {shown === undefined ? (
-        <Absent error={atPeaks.error} what="order" />
-      ) : (
+      {shown && (
         <Table
           label="Eviction order"
           columns={orderColumns.filter(

@@ -12,7 +12,6 @@ import type { PoolList } from '../../answers/pools/pools.ts';
 import type { WorkloadRatioRow, WorkloadRatios } from '../../answers/workloads/workload-ratios.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
-import { Absent } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { type Resource, useResource } from '../service.tsx';
@@ -74,11 +73,11 @@ const columns: readonly Column<WorkloadRatioRow>[] = [
 ];
 
 function HighestRatios({ cluster, nodes = [] }: RequestsProps): JSX.Element | null {
-  const { data, error } = useResource<WorkloadRatios>(
+  const { data } = useResource<WorkloadRatios>(
+    'workloads',
     apiPath(['workload-ratios'], { cluster, list: 'overview' }),
   );
-  if (data === undefined) return <Absent error={error} what="workloads" />;
-  if (data.workloads.length === 0) return null;
+  if (data === undefined || data.workloads.length === 0) return null;
   const withoutThreshold = nodes
     .filter(({ memoryException }) => memoryException === 'threshold_off')
     .map((row) => fullName({ cluster: row.cluster, name: row.node }));
@@ -97,7 +96,7 @@ function HighestRatios({ cluster, nodes = [] }: RequestsProps): JSX.Element | nu
 }
 
 export function OverviewRequests({ cluster, nodes }: RequestsProps): JSX.Element {
-  const pools = useResource<PoolList>(apiPath(['pools'], { cluster }));
+  const pools = useResource<PoolList>('pools', apiPath(['pools'], { cluster }));
   const group = podsOverRequest(nodes) > 0 ? 'exceeds_request' : null;
   const lines = [
     ['Pods', podsLine(nodes), formatAddress(['pods'], { cluster, group })],

@@ -6,7 +6,7 @@ import { wholeText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { DangerRows } from '../parts/danger-rows.tsx';
 import { Figure } from '../parts/figure.tsx';
-import { Absent, Answer, PageHead } from '../parts/layout.tsx';
+import { Answer, PageHead } from '../parts/layout.tsx';
 import { NodeGrid } from '../parts/node-grid.tsx';
 import { DayBars, Timeline } from '../parts/timeline.tsx';
 import { useWeek, type WeekOfEnds } from '../parts/week.ts';
@@ -29,7 +29,7 @@ export function OverviewPage({ address }: { readonly address: Address }) {
 }
 
 function Overview({ list, cluster }: { readonly list: DangerList; readonly cluster: string | null }) {
-  const nodes = useResource<NodeList>(apiPath(['nodes'], { cluster }));
+  const nodes = useResource<NodeList>('nodes', apiPath(['nodes'], { cluster }));
   const week = useWeek(list, cluster);
   const { now, soon, any_time: anyTime } = list.dangerCounts;
   const atRisk = soon + anyTime;
@@ -72,9 +72,7 @@ function Overview({ list, cluster }: { readonly list: DangerList; readonly clust
       <OverviewRequests cluster={cluster} nodes={nodes.data?.nodes} />
       {isCalm && figures}
       <div class="columns">
-        {nodes.data === undefined ? (
-          <Absent error={nodes.error} what="nodes" />
-        ) : (
+        {nodes.data && (
           <NodeGrid nodes={nodes.data.nodes} unknownNodes={list.unknownNodes} cluster={cluster} />
         )}
         <Timeline week={week} cluster={cluster} />

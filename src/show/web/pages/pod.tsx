@@ -12,13 +12,12 @@ import type { PodLead } from '../../answers/pods/pod-lead.ts';
 import type { PodPeaks } from '../../answers/pods/pods.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
-import { AbsentEnds } from '../parts/absent-ends.tsx';
 import { CommandStep } from '../parts/actions.tsx';
 import { priorityText } from '../parts/amount.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
 import { EvictionNotice, useEvictions } from '../parts/evicted-pods.tsx';
 import { KilledPod, Kills, LastKill } from '../parts/kills.tsx';
-import { Absent, Answer, Card, Facts, Fold, Notice, PageHead, sentence } from '../parts/layout.tsx';
+import { Answer, Card, Facts, Fold, Notice, PageHead, sentence } from '../parts/layout.tsx';
 import { NodeLink } from '../parts/names.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { Queue } from '../parts/queue.tsx';
@@ -32,8 +31,9 @@ import { Resources } from './pod-resources.tsx';
 export function PodPage({ address }: { readonly address: Address }) {
   const { path, scope } = address;
   const [, namespace = '', pod = ''] = path;
-  const { data, error } = useResource<PodExplanation>(apiPath(path, scope));
-  const isGone = error instanceof ProblemError && error.problem.status === 404;
+  const { data, error } = useResource<PodExplanation>('the pod', apiPath(path, scope), {
+    isExplained: isGone,
+  });
   const podsOfNamespace = formatAddress(['pods'], { namespace, cluster: scope.cluster });
   return (
     <>
@@ -47,11 +47,14 @@ export function PodPage({ address }: { readonly address: Address }) {
         <TimePicker address={address} />
       </PageHead>
       {data !== undefined && <Explained pod={data} scope={scope} />}
-      {isGone && <GonePod namespace={namespace} pod={pod} scope={scope} message={error.message} />}
-      {data === undefined && !isGone && <Absent error={error} what="pod" />}
+      {error && isGone(error) && (
+        <GonePod namespace={namespace} pod={pod} scope={scope} message={error.message} />
+      )}
     </>
   );
 }
+
+const isGone = (error: Error): boolean => error instanceof ProblemError && error.problem.status === 404;
 
 interface GonePodProps extends Pick<PodProps, 'scope'> {
   readonly namespace: string;
@@ -61,15 +64,14 @@ interface GonePodProps extends Pick<PodProps, 'scope'> {
 
 /** Leads from a pod that is gone to its kill or eviction. It says nothing until both have been read. */
 function GonePod({ namespace, pod, scope: { cluster }, message }: GonePodProps) {
-  const killed = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name: pod }));
+  const killed = useResource<KillList>('OOM kills', apiPath(['kills'], { cluster, namespace, name: pod }));
   const evicted = useEvictions({ cluster, namespace });
-  if (isLoading(killed) || isLoading(evicted)) return <Absent error={undefined} what="the pod's history" />;
+  if (isLoading(killed) || isLoading(evicted)) return null;
   const eviction = evicted.data?.evictions.find((one) => one.pod === pod);
   return (
     <>
       {killed.data && <KilledPod list={killed.data} name={pod} />}
       {eviction && <EvictionNotice eviction={eviction} />}
-      <AbsentEnds evictions={evicted} kills={killed} />
       <Notice>
         {sentence(message)}{' '}
         <a href={formatAddress(['pods'], { namespace, cluster })}>See the pods in {namespace}</a>
@@ -171,6 +173,7 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
   const { cluster, namespace, workload, explanation } = pod;
   const { kind, name } = workload;
   const { data } = useResource<WorkloadList>(
+    'its workload',
     apiPath(['workloads'], { cluster, namespace, kind, workload: name }),
   );
   if (data === undefined) return null;
@@ -218,7 +221,7 @@ function RequestWithPriority({ pod }: Pick<PodProps, 'pod'>): ComponentChildren 
 
 /** The queue of its node, with this pod marked. */
 function OwnQueue({ pod, scope, kind }: PodProps & { readonly kind: DangerRow['kind'] }) {
-  const { data } = useResource<NodeDetail>(apiPath(['nodes', pod.node], scope));
+  const { data } = useResource<NodeDetail>('its node', apiPath(['nodes', pod.node], scope));
   const queue = data && dangerQueue(data, kind);
   return queue ? <Queue queue={queue} scope={scope} subject={`${pod.namespace}/${pod.pod}`} /> : null;
 }
@@ -227,7 +230,7 @@ function Peaks({ pod: { namespace, pod, containers }, scope }: PodProps) {
   // A container is killed at its own limit, so the sum over several containers is not drawn.
   const limitBytes = containers?.length === 1 ? containers[0]?.limitBytes : undefined;
   return (
-    <Answer to={apiPath(['pods', namespace, pod, 'peaks'], scope)} what="hours">
+    <Answer to={apiPath(['pods', namespace, pod, 'peaks'], scope)} what="peaks">
       {(peaks: PodPeaks) => <PeakChart {...peaks} limitBytes={limitBytes ?? undefined} />}
     </Answer>
   );

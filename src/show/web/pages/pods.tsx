@@ -6,7 +6,7 @@ import { priorityText, wholeText } from '../parts/amount.tsx';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { EvictedMatches } from '../parts/evicted-pods.tsx';
 import { NameFilter, SearchField, SelectField } from '../parts/fields.tsx';
-import { Absent, PageHead } from '../parts/layout.tsx';
+import { PageHead } from '../parts/layout.tsx';
 import { LongTable } from '../parts/long-table.tsx';
 import { useResource } from '../service.tsx';
 import { listLayout } from './pod-columns.tsx';
@@ -36,7 +36,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
     cluster: cluster ?? '',
     ...Object.fromEntries(filters.map((name) => [name, given(name)])),
   };
-  const { list, priorities, namespaces, rowAt, show, error } = usePods(query);
+  const { list, priorities, namespaces, rowAt, show } = usePods(query);
   return (
     <>
       <PageHead title="Pods">
@@ -80,9 +80,7 @@ export function PodsPage({ address }: { readonly address: Address }) {
       {list?.total === 0 && given('search') !== '' && (
         <EvictedMatches search={given('search')} namespace={given('namespace')} cluster={cluster} />
       )}
-      {list === undefined ? (
-        <Absent error={error} what="pods" />
-      ) : (
+      {list && (
         <div class="dense">
           <LongTable
             label="Pods"
@@ -114,6 +112,7 @@ function usePods(query: Readonly<Record<string, string>>) {
   const [first, show] = useState(0);
   const offset = Math.max(0, (Math.floor(first / stepRows) - 1) * stepRows);
   const { data, error } = useResource<PodList>(
+    'pods',
     apiPath(['pods'], { ...query, limit: String(4 * stepRows), offset: String(offset) }),
   );
   const question = JSON.stringify(query);
@@ -135,6 +134,5 @@ function usePods(query: Readonly<Record<string, string>>) {
     namespaces: last.current?.list.namespaces ?? [],
     rowAt: (index: number) => known?.list.pods[index - known.offset],
     show,
-    error,
   };
 }

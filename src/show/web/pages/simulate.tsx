@@ -15,7 +15,7 @@ import {
   viewAddress,
 } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
-import { Absent, Card, Notice, PageHead, Result } from '../parts/layout.tsx';
+import { Card, Notice, PageHead, Result } from '../parts/layout.tsx';
 import { GroupChip, PodLink } from '../parts/names.tsx';
 import { Queue } from '../parts/queue.tsx';
 import { simulatedQueue } from '../parts/queue-layout.ts';
@@ -29,10 +29,11 @@ import { readPodParameter, requestBody, ScenarioForm } from './scenario.tsx';
 export function SimulatePage({ address }: { readonly address: Address }) {
   const { path, parameters, scope } = address;
   const [, node = ''] = path;
-  const detail = useResource<NodeDetail>(apiPath(['nodes', node], scope)).data;
+  const detail = useResource<NodeDetail>('the node', apiPath(['nodes', node], scope)).data;
   const { data, error } = useResource<Simulation>(
+    'the simulation',
     apiPath(['simulations'], { at: scope.at }),
-    requestBody(node, parameters),
+    { body: requestBody(node, parameters), isExplained: (failure) => refusalIn(failure) !== undefined },
   );
   const scene = `${node} ${scope.cluster} ${scope.at}`;
   const last = useRef<{ readonly scene: string; readonly data: Simulation }>(undefined);
@@ -60,9 +61,12 @@ export function SimulatePage({ address }: { readonly address: Address }) {
           pod below.
         </Notice>
       )}
-      {shown === undefined && refusal === undefined && <Absent error={error} what="simulation" />}
       {shown !== undefined && (
-        <Result lead={[...shown.podOutcomes, resultOf(shown)].join(' ')} notes={shown.notes}>
+        <Result
+          lead={[...shown.podOutcomes, resultOf(shown)].join(' ')}
+          notes={shown.notes}
+          isOutdated={data === undefined}
+        >
           <div class="simulated">
             {queue && <Queue key={changedPod} queue={queue} scope={scope} subject={changedPod} />}
             {detail?.capacityBytes && (

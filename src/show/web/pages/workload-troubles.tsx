@@ -5,20 +5,19 @@ import type { WorkloadRow } from '../../answers/workloads/workloads.ts';
 import { formatAddress } from '../address.ts';
 import { useEvictions } from '../parts/evicted-pods.tsx';
 import { isEndOfWorkload } from '../parts/incidents.ts';
-import { Absent, Fold, Notice, sentence } from '../parts/layout.tsx';
+import { Fold, Notice, sentence } from '../parts/layout.tsx';
 
 /** The evictions of a workload, and the findings that its row in the table has. */
 export function WorkloadTroubles({ row }: { readonly row: WorkloadRow }): ComponentChildren {
   const { cluster, namespace } = row;
   // The verdict already has the kills.
   const findings = row.findings.filter(({ id }) => !id.includes('oom'));
-  const { data, error } = useEvictions({ cluster, namespace });
+  const { data } = useEvictions({ cluster, namespace });
   const evictions = data?.evictions.filter((one) => isEndOfWorkload(one, row)) ?? [];
   const [last] = evictions;
   const isInferred = evictions.some(({ evidence }) => evidence === 'probable');
   return (
     <>
-      {error && <Absent error={error} what="evictions" />}
       {last && (
         <Notice tone="warning">
           It {isInferred && 'probably '}had {count(evictions.length, 'eviction')},{' '}

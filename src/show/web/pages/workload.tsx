@@ -25,7 +25,7 @@ import { CommandStep } from '../parts/actions.tsx';
 import { AlertMark, conditionText } from '../parts/alert-mark.tsx';
 import { useCluster } from '../parts/cluster-choice.tsx';
 import { KillTable, KillVerdict } from '../parts/kills.tsx';
-import { Absent, Answer, Card, Facts, Notice, PageHead, Sentences, sentence } from '../parts/layout.tsx';
+import { Answer, Card, Facts, Notice, PageHead, Sentences, sentence } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { AdviceDetails } from '../parts/request-advice.tsx';
@@ -46,6 +46,7 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
   const isFleet = (useService().status?.data?.clusters.length ?? 0) > 1;
   const wanted = { namespace, workload: name, kind: address.parameters.get('kind') };
   const inAll = useResource<WorkloadList>(
+    'its clusters',
     isFleet ? apiPath(['workloads'], { ...wanted, include: 'idle' }) : undefined,
   );
   const rows = inAll.data?.workloads ?? [];
@@ -60,8 +61,7 @@ export function WorkloadPage({ address }: { readonly address: Address }): Compon
     </Card>
   );
   function content(): ComponentChildren {
-    if (isFleet && cluster === null && inAll.data === undefined)
-      return <Absent error={inAll.error} what="workloads" />;
+    if (isFleet && cluster === null && inAll.data === undefined) return null;
     if (cluster === null && isInSeveral) return clusters;
     return <InOneCluster wanted={{ ...wanted, cluster: shownCluster }} clusters={clusters} />;
   }
@@ -87,19 +87,19 @@ function InOneCluster({
   readonly clusters: ComponentChildren;
 }): ComponentChildren {
   const { cluster, namespace, workload } = wanted;
-  const { data: list, error: listError } = useResource<WorkloadList>(
+  const { data: list } = useResource<WorkloadList>(
+    'the workload',
     apiPath(['workloads'], { ...wanted, include: 'idle' }),
   );
   const [row, ...others] = list?.workloads ?? [];
   const namesakes = others.filter((one) => one.workload === row?.workload);
   const kind = namesakes.length > 0 ? row?.workloadKind : wanted.kind;
   const name = `${kind ? `${namespace}/${kind}/` : ''}${ownerNameOf(workload)}`;
-  const kills = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name }));
-  const { data: killed, error } = kills;
+  const kills = useResource<KillList>('OOM kills', apiPath(['kills'], { cluster, namespace, name }));
+  const killed = kills.data;
   if (row !== undefined && ownerNameOf(row.workload) !== ownerNameOf(workload)) return <ToFamily row={row} />;
   return (
     <>
-      {list === undefined && <Absent error={listError} what="workloads" />}
       {namesakes.map((one) => (
         <Notice key={one.workloadKind}>
           This is the {kind}. A {one.workloadKind} has the same name: <WorkloadLink {...one} />
@@ -125,7 +125,6 @@ function InOneCluster({
           {clusters}
         </>
       )}
-      {killed === undefined && !(row && isLoading(kills)) && <Absent error={error} what="OOM kills" />}
       {killed?.lead ? (
         <Card title={`Kills of the last ${periodOfKills(killed)}`}>
           <KillTable kills={killed.kills} />
@@ -166,10 +165,12 @@ function Workload({
   const { cluster, namespace } = row;
   const podFilter = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
   const { data: list, error } = useResource<PodList>(
+    'pods',
     apiPath(['pods'], { ...podFilter, sort: 'danger', limit: String(maxPods) }),
   );
   const first = list?.pods[0]?.pod;
   const explained = useResource<PodExplanation>(
+    'its limits',
     killed?.lead && first && apiPath(['pods', namespace, first], { cluster }),
   );
   const step = explained.data?.limitActions[0];
@@ -201,10 +202,14 @@ function Workload({
   const killTimesMs = killed?.kills.map(({ time }) => Date.parse(time ?? '')) ?? [];
   return (
     <>
-      {isLoading(kills) || isStepLoading ? (
-        <section class="card">
-          <Absent error={undefined} what="OOM kills" />
-        </section>
+      {(isLoading(kills) && row.oomKills !== 0) || isStepLoading ? (
+        // Kills may change the verdict, but the plan's amount already allows for them.
+        advice && (
+          <section class="card" aria-label="Step">
+            <h2 class="headline">{advice.step}</h2>
+            <AdviceDetails advice={advice} />
+          </section>
+        )
       ) : killed?.lead ? (
         <KillVerdict lead={isQuestion ? { ...killed.lead, fix: `${advice.step}.` } : killed.lead}>
           {(usage || change) && (
@@ -265,11 +270,7 @@ function Workload({
       )}
       {row.replicas > 0 && list?.total !== 0 && (
         <Card title={`${count(row.replicas, 'pod')}${row.team === null ? '' : ` of team ${row.team}`}`}>
-          {list ? (
-            <Table label="Pods" columns={replicaColumns} rows={list.pods} />
-          ) : (
-            <Absent error={error} what="pods" />
-          )}
+          {list && <Table label="Pods" columns={replicaColumns} rows={list.pods} />}
           {list?.pods.some(({ shortHistoryHours }) => shortHistoryHours) && (
             <p class="minor">
               A time in parentheses is how much history a young pod has. The workload's peak also covers the

@@ -10,7 +10,7 @@ import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
 import { NameFilter, SearchField } from '../parts/fields.tsx';
 import { TotalFigures } from '../parts/figure.tsx';
-import { Absent, Answer, Card, PageHead } from '../parts/layout.tsx';
+import { Answer, Card, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { weekDays } from '../parts/week.ts';
@@ -51,9 +51,9 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
     list.workloads.map((row) => row[field]);
   // Reading a week of evictions is costly for Prometheus, so the page does it once for each hour of data.
   const evicted = useResource<EvictionList>(
+    'evictions',
     apiPath(['evictions'], { since: `${weekDays}d`, cluster }),
-    undefined,
-    list.evaluatedAt.slice(0, 'YYYY-MM-DDTHH'.length),
+    { version: list.evaluatedAt.slice(0, 'YYYY-MM-DDTHH'.length) },
   );
   const isOrderOpen = given('sort') === '' && isLoading(evicted);
   const isLate = useElapsed(orderWaitMs);
@@ -96,7 +96,6 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         The new request is what the patch sets, as the total of one pod. Open a workload for the amount of
         each container.
       </p>
-      {isOrderOpen && <Absent error={undefined} what="evictions, which decide the order" />}
       {(!isOrderOpen || isLate) && (
         <SortedTable label="Workloads" address={address} columns={workloadColumns} rows={rows} />
       )}

@@ -22,7 +22,10 @@ const timeTones: Readonly<Record<DangerTime, string>> = {
 export function useDangers(address: Address): readonly DangerRow[] | undefined {
   const { at } = address.scope;
   const cluster = useCluster(address);
-  const { data, error } = useResource<DangerList>(at ? undefined : apiPath(['dangers'], { cluster }));
+  const { data, error } = useResource<DangerList>(
+    'dangers',
+    at ? undefined : apiPath(['dangers'], { cluster }),
+  );
   return data?.dangers ?? (at || error ? [] : undefined);
 }
 

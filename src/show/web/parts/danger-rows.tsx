@@ -136,6 +136,7 @@ function addressOf({ cluster, node, namespace, workload, when, hit: [first] }: D
 function Picture({ danger }: { readonly danger: DangerRow }) {
   const { kind, cluster, node, cause, left } = danger;
   const { data } = useResource<NodeDetail>(
+    'nodes',
     hasQueue(danger) && node !== null ? apiPath(['nodes', node], { cluster }) : undefined,
   );
   const queue = data && dangerQueue(data, kind);

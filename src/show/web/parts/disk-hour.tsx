@@ -4,13 +4,14 @@ import type { NodeDetail } from '../../answers/nodes/nodes.ts';
 import { apiPath, type Scope } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { BarChart, quarterMark } from './bar-chart.tsx';
-import { Absent, Card } from './layout.tsx';
+import { Card } from './layout.tsx';
 
 /** Shows how the filesystem of the node's worst signal filled up. It renders nothing if Prometheus doesn't measure it. */
 export function DiskHour({ node, scope }: { readonly node: NodeDetail; readonly scope: Scope }) {
   const { signal } = node;
   const { mount, threshold } = node.signals.find((one) => one.signal === signal) ?? {};
-  const { data, error } = useResource<NodeDisk>(
+  const { data } = useResource<NodeDisk>(
+    'the last hour',
     mount && apiPath(['nodes', node.node, 'disk'], { ...scope, signal }),
   );
   if (mount === undefined || data?.points.length === 0) return null;
@@ -20,9 +21,7 @@ export function DiskHour({ node, scope }: { readonly node: NodeDetail; readonly 
     <Card
       title={`Available on ${mount.mountPoint} in the ${scope.at === null ? 'last hour' : 'hour before'} (UTC)`}
     >
-      {data === undefined || first === undefined || last === undefined ? (
-        <Absent error={error} what="the last hour" />
-      ) : (
+      {data && first && last && (
         <BarChart
           layers={{ within_request: data.points.map(({ available }) => [0, available]) }}
           line={threshold ? { bytes: threshold, text: 'evictions begin below' } : undefined}

@@ -4,7 +4,7 @@ import { searchMatcher } from '../../../rank/cluster/names/workload-name.ts';
 import type { EvictionList, EvictionRow } from '../../answers/incidents/past.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { type Resource, useResource } from '../service.tsx';
-import { Absent, Notice } from './layout.tsx';
+import { Notice } from './layout.tsx';
 import { useNowMs } from './time.tsx';
 
 interface Wanted {
@@ -16,11 +16,9 @@ interface Wanted {
 export function useEvictions({ cluster, namespace }: Wanted): Resource<EvictionList> {
   // Reading a week is costly for Prometheus, so an answer is kept for some minutes.
   const version = String(Math.floor(useNowMs() / keptMs));
-  return useResource<EvictionList>(
-    apiPath(['evictions'], { since: '7d', cluster, namespace }),
-    undefined,
+  return useResource<EvictionList>('evictions', apiPath(['evictions'], { since: '7d', cluster, namespace }), {
     version,
-  );
+  });
 }
 
 const keptMs = 5 * 60_000;
@@ -46,9 +44,9 @@ export function EvictionNotice({
 /** Leads from a search that finds no pod to the evictions that it finds. */
 export function EvictedMatches({ search, ...wanted }: Wanted & { readonly search: string }) {
   const isSearched = searchMatcher(search);
-  const { data, error } = useEvictions(wanted);
+  const { data } = useEvictions(wanted);
   const found = data?.evictions.filter((one) => isSearched({ ...one, name: one.pod })) ?? [];
-  if (found.length === 0) return error ? <Absent error={error} what="evictions" /> : null;
+  if (found.length === 0) return null;
   return (
     <Notice>
       The search matches{' '}

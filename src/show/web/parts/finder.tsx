@@ -34,7 +34,9 @@ function useChoices(text: string, cluster: string | null): readonly Choice[] {
   }, [text]);
   const isAsked = text !== '' && text === settled;
   const { data, error } = useResource<MatchList>(
+    'matches',
     isAsked ? apiPath(['search'], { text, cluster }) : undefined,
+    { isExplained: () => true },
   );
   const clusters = useService().status?.data?.clusters ?? [];
   const namedClusters = clusters.filter((name) => clusters.length > 1 && name === text);

@@ -11,7 +11,7 @@ import { useResource } from '../service.tsx';
 import { bytesText } from './amount.tsx';
 import { type Incident, momentBefore } from './incidents.ts';
 import { KillTable } from './kills.tsx';
-import { Absent, Sentences } from './layout.tsx';
+import { Sentences } from './layout.tsx';
 import { NodeLink } from './names.tsx';
 import { type Column, Table } from './table.tsx';
 
@@ -103,8 +103,10 @@ function KillReason({
 
 /** Loads the fix for the whole workload, because that can name a leak, which no single kill shows. */
 function KillFix({ kill: { cluster, namespace, pod, workload } }: { readonly kill: KillRow }) {
-  const lead = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name: workload?.name ?? pod }))
-    .data?.lead;
+  const lead = useResource<KillList>(
+    'the fix',
+    apiPath(['kills'], { cluster, namespace, name: workload?.name ?? pod }),
+  ).data?.lead;
   return <>{lead?.fix}</>;
 }
 
@@ -117,8 +119,8 @@ function titleOf({ count: ends, kills, evictions, shortage }: Incident): string 
 function Cause({ eviction, since }: { readonly eviction: EvictionRow; readonly since: string }) {
   const { namespace, pod, cluster, before } = eviction;
   const [path, query] = [['evictions', namespace, pod], { since, cluster, before }];
-  const { data, error } = useResource<PastEviction>(apiPath(path, query), undefined, before);
-  if (data === undefined) return <Absent error={error} what="the cause" />;
+  const { data } = useResource<PastEviction>('the cause', apiPath(path, query), { version: before });
+  if (data === undefined) return null;
   return (
     <p class="minor">
       {causeOf(data)} <a href={formatAddress(path, query)}>Explain</a>

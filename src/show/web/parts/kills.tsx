@@ -8,7 +8,7 @@ import type { KillList, KillRow } from '../../answers/incidents/kills.ts';
 import { apiPath, formatAddress } from '../address.ts';
 import { useResource } from '../service.tsx';
 import { momentBefore } from './incidents.ts';
-import { Absent, Fold, Notice, Sentences } from './layout.tsx';
+import { Fold, Notice, Sentences } from './layout.tsx';
 import { NodeLink, PodLink } from './names.tsx';
 import { bytesColumn, type Column, Table } from './table.tsx';
 
@@ -26,8 +26,8 @@ const killsPhrase = ({ kills, isCollected }: KillList): string =>
 
 /** The OOM kills of one pod or workload. It renders nothing if there were none. */
 export function Kills(choice: KillChoice) {
-  const { data, error } = useResource<KillList>(apiPath(['kills'], { ...choice }));
-  if (data === undefined) return <Absent error={error} what="OOM kills" />;
+  const { data } = useResource<KillList>('OOM kills', apiPath(['kills'], { ...choice }));
+  if (data === undefined) return null;
   const { kills, caveats } = data;
   if (kills.length === 0) return null;
   return (
@@ -70,13 +70,14 @@ export function KillVerdict({
 
 /** Why the pod was last killed, or else another pod of its owner, with a link to all their kills. */
 export function LastKill({ cluster, namespace, name, owner }: KillChoice & { readonly owner: string }) {
-  const ofPod = useResource<KillList>(apiPath(['kills'], { cluster, namespace, name }));
+  const ofPod = useResource<KillList>('OOM kills', apiPath(['kills'], { cluster, namespace, name }));
   const isOwn = ofPod.data?.lead !== undefined;
   const ofOwner = useResource<KillList>(
+    'OOM kills',
     ofPod.data && !isOwn ? apiPath(['kills'], { cluster, namespace, name: owner }) : undefined,
   );
-  const { data, error } = ofPod.data && !isOwn ? ofOwner : ofPod;
-  if (data === undefined) return <Absent error={error} what="OOM kills" />;
+  const { data } = ofPod.data && !isOwn ? ofOwner : ofPod;
+  if (data === undefined) return null;
   const { lead } = data;
   if (lead === undefined) return null;
   return (

@@ -2,8 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
 import { capitalized } from '../../../base/foundation/words.ts';
 import type { FieldError } from '../../answers/schema.ts';
-import { useAddress, viewAddress, withParameters } from '../address.ts';
-import { ProblemError, useResource, useService } from '../service.tsx';
+import { useResource } from '../service.tsx';
 import { Unknown } from './amount.tsx';
 
 /** The heading of a view. It gets the focus when the view changes, so that screen readers announce it. */
@@ -117,62 +116,12 @@ export function Notice({
   );
 }
 
-/** Shown while data is loading, or if loading failed. */
-export function Absent({ error, what }: { readonly error: Error | undefined; readonly what: string }) {
-  const address = useAddress();
-  const service = useService();
-  if (error === undefined) {
-    return (
-      <p class="minor" role="status">
-        Loading {what}…
-      </p>
-    );
-  }
-  if (error.name === 'TimeoutError') {
-    return <Notice tone="failed">Loading {what} timed out. The page retries after the next refresh.</Notice>;
-  }
-  // If the service does not respond or has no data yet, the notice at the top says so.
-  if (service.lostSinceMs !== undefined || service.status?.data === null) return null;
-  if (!(error instanceof ProblemError)) {
-    return <Notice tone="failed">Loading {what} failed. The page retries after the next refresh.</Notice>;
-  }
-  const { status, title, detail, errors, clusters } = error.problem;
-  if (clusters !== undefined) {
-    return (
-      <Notice title="This name is in several clusters">
-        Choose one:{' '}
-        {clusters.map((cluster, i) => (
-          <span key={cluster}>
-            {i > 0 && ', '}
-            <a href={withParameters(address, { cluster })}>{cluster}</a>
-          </span>
-        ))}
-      </Notice>
-    );
-  }
-  if (status !== 400) {
-    return (
-      <Notice tone="failed" title={status >= 500 ? `Loading ${what} failed` : title}>
-        {detail}
-        {status === 409 && (
-          <>
-            : <a href={viewAddress('data', address.scope)}>see why</a>
-          </>
-        )}
-      </Notice>
-    );
-  }
-  // The fields of a body have no names that users see.
-  const texts = errors?.map((one) => (title === 'Bad body' ? one.message : fieldErrorText(one)));
-  return <Notice tone="failed">{texts?.join(' ') ?? detail}</Notice>;
-}
-
 /** For a place that doesn't show the field. */
 export function fieldErrorText({ field, message }: FieldError): string {
   return field === '' ? sentence(message) : `Check "${field}": ${message.replace(/\.?$/, '.')}`;
 }
 
-/** Renders an answer of the API, or why it is missing. */
+/** Renders an answer of the API, once it has arrived. */
 export function Answer<T>({
   to,
   what,
@@ -182,22 +131,25 @@ export function Answer<T>({
   readonly what: string;
   readonly children: (data: T) => ComponentChildren;
 }) {
-  const { data, error } = useResource<T>(to);
-  return <>{data === undefined ? <Absent error={error} what={what} /> : children(data)}</>;
+  const { data } = useResource<T>(what, to);
+  return <>{data !== undefined && children(data)}</>;
 }
 
 /** The answer in one sentence, and what else to know. */
 export function Result({
   lead,
   notes,
+  isOutdated,
   children,
 }: {
   readonly lead: string;
+  /** True while the answer to a newer question loads. */
+  readonly isOutdated?: boolean;
   readonly notes: readonly string[];
   readonly children?: ComponentChildren;
 }) {
   return (
-    <section class="card verdict" aria-label="Result">
+    <section class="card verdict" aria-label="Result" aria-busy={isOutdated}>
       <p class="lead" role="status">
         {lead}
       </p>

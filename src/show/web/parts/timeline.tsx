@@ -4,7 +4,6 @@ import { sortBy } from '../../../base/foundation/sort.ts';
 import { dayMs } from '../../../base/foundation/time.ts';
 import { capitalized, count, enumerate, sentences } from '../../../base/foundation/words.ts';
 import { viewAddress } from '../address.ts';
-import { AbsentEnds } from './absent-ends.tsx';
 import { Fold, Sentences } from './layout.tsx';
 import { type End, type Week, weekDays } from './week.ts';
 
@@ -57,7 +56,6 @@ export function Timeline({ week, cluster }: { readonly week: Week; readonly clus
       {partial.length > 0 && (
         <p>{capitalized(enumerate(partial))} can be missed, because their series are not collected.</p>
       )}
-      <AbsentEnds evictions={evictions} kills={kills} />
       {caveats.length > 0 && (
         <Fold title="Caveats" isFolded>
           <Sentences sentences={caveats} />

@@ -54,8 +54,8 @@ export function useWeek({ dangers, evaluatedAt }: DangerList, cluster: string | 
     .at(-1);
   const version = `${Math.floor(nowMs / keptMs)} ${lastEnd}`;
   const query = { since: `${weekDays}d`, cluster };
-  const evicted = useResource<EvictionList>(apiPath(['evictions'], query), undefined, version);
-  const killed = useResource<KillList>(apiPath(['kills'], query), undefined, version);
+  const evicted = useResource<EvictionList>('evictions', apiPath(['evictions'], query), { version });
+  const killed = useResource<KillList>('OOM kills', apiPath(['kills'], query), { version });
   return {
     nowMs,
     period: killed.data && periodOfKills(killed.data),

@@ -15,16 +15,27 @@ import { isWaste } from './workload-findings.ts';
 
 const askingForMore: ReadonlySet<string> = new Set(['no_request', 'under_requested', 'oom_killed']);
 
-/** @param recommendedBytes the request that the findings advise. */
+/**
+ * @param entry is `stays` if there is a plan, and it has no change for the workload.
+ * @param recommendedBytes the request that the findings advise.
+ */
 export function plannedFindings<Id extends string>(
   findings: readonly Finding<Id>[],
-  entry: PlanEntry | undefined,
+  entry: PlanEntry | 'stays' | undefined,
   recommendedBytes: number | undefined,
 ): Finding<Id>[] {
   return findings.map((finding) => {
-    const remedy = entry && recommendedBytes !== undefined && plannedRemedy(finding, ordinaryEntry(entry));
+    const remedy =
+      entry &&
+      recommendedBytes !== undefined &&
+      (entry === 'stays' ? unplannedRemedy(finding) : plannedRemedy(finding, ordinaryEntry(entry)));
     return remedy ? { ...finding, remedy } : finding;
   });
+}
+
+function unplannedRemedy({ id }: Finding): string | undefined {
+  const isAboutRequest = ['over_requested', 'no_request', 'under_requested'].includes(id);
+  return isAboutRequest ? 'leave it as it is, because the review plans no change for it' : undefined;
 }
 
 function plannedRemedy(finding: Finding, entry: PlanEntry): string | undefined {

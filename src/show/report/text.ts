@@ -160,7 +160,8 @@ function statusColumn(review: ScopedReview): TextColumn<WorkloadReview> {
 }
 
 export function findingsOf(workload: WorkloadReview, review: ScopedReview): WorkloadReview['findings'] {
-  return plannedFindings(workload.findings, entryOf(workload, review), workload.recommendation.requestBytes);
+  const entry = entryOf(workload, review) ?? (review.source === 'snapshot' ? undefined : 'stays');
+  return plannedFindings(workload.findings, entry, workload.recommendation.requestBytes);
 }
 
 /** The cluster, a node or a workload. */

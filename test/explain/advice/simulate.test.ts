@@ -130,6 +130,15 @@ describe('a simulation', () => {
     expect(notes.at(-1)).toContain('leave less than the threshold');
   });
 
+  test('blames the minimum reclaim if the node has headroom, and stays under pressure', () => {
+    const { notes, headroomBytes } = simulateScenario(node, {
+      extraNodeUsageBytes: 450,
+      minimumReclaim: '99%',
+    });
+    expect(headroomBytes).toBeGreaterThan(0);
+    expect(notes.at(-1)).toContain('frees less than the minimum reclaim');
+  });
+
   test('notes if the memory freed by an eviction is unknown', () => {
     const blind = ranked({ pods: [a, podOf({ name: 'blind', usageBytes: undefined })] }, '100');
     const { evictions, notes } = simulateScenario(blind, { extraNodeUsageBytes: 450 });

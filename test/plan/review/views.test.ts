@@ -242,6 +242,12 @@ test('no finding advises a raise that has no room', () => {
   expect(plannedFindings([finding], entry, mi(3584))[0]?.remedy).toBe('its pool is full');
 });
 
+test('a finding advises no amount if the plan has no change', () => {
+  const finding = { id: 'over_requested', title: '', numbers: '', remedy: 'request 52Mi; frees 1.6 GiB' };
+  expect(plannedFindings([finding], 'stays', mi(52))[0]?.remedy).toMatch(/^leave it as it is/);
+  expect(plannedFindings([finding], undefined, mi(52))).toEqual([finding]);
+});
+
 test('spends no line on saying that a workload has no request', () => {
   const screen = screenOf(reportOf({ 'kube-prometheus-stack-grafana': { request: 0, peak: 400 } }), 80);
   expect(screen).toMatch(/grafana +none +→/);

@@ -57,6 +57,7 @@ test.each([
       size[kind] - listed.filter((name) => name.startsWith(kind)).length;
     return {
       others: left('over'),
+      ...(left('over') > 0 && { over: left('over') }),
       smaller: left('free'),
       within: left('within'),
       withoutRequest: 0,

@@ -32,7 +32,10 @@ async function show(page: Page, hash: string): Promise<void> {
 }
 
 /** Holds the requests for an address back, and returns the function that fails them. */
-async function hold(page: Page, isHeld: (url: URL) => boolean): Promise<{ asked: Promise<void>; fail(): void }> {
+async function hold(
+  page: Page,
+  isHeld: (url: URL) => boolean,
+): Promise<{ asked: Promise<void>; fail(): void }> {
   const [asked, failure] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const json = { status: 502, title: 'Bad Gateway', detail: cause };
   await page.route(isHeld, async (route: Route) => {

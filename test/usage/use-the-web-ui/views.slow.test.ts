@@ -417,6 +417,13 @@ describe('an eviction', () => {
   });
 });
 
+it('a simulation has the same outcome for a killed pod in its headline and its row', async () => {
+  const { pods } = await service.json<PodList>('/api/v1/pods?namespace=data&search=redis-cache');
+  const [{ node, pod } = { node: '', pod: '' }] = pods;
+  const page = await open(`#/nodes/${node}/simulate?pod=data/${pod},usage=3Gi`, 'OOM-killed');
+  expect(await page.getByRole('row', { name: `data/${pod}` }).textContent()).toContain('OOM-killed');
+});
+
 describe('a pod', () => {
   it('shows its rank, its neighbors, its peaks and what would change it', async () => {
     // If Prometheus is busy, the containers may be queried again at the next refresh.

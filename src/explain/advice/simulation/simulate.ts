@@ -254,6 +254,8 @@ export function missingMemory({ nearest, thresholdBytes }: SimulatedRun): number
 
 /** Added usage belongs to no pod, so it outlasts all evictions. */
 function lastingPressure({ headroomBytes }: SimulatedRun, scenario: Scenario): string {
+  if (headroomBytes >= 0)
+    return 'All evictable pods are gone, but that frees less than the minimum reclaim, so the node stays under pressure.';
   const addedBytes = (scenario.extraPodUsageBytes ?? 0) + (scenario.extraNodeUsageBytes ?? 0);
   const cause =
     headroomBytes + addedBytes >= 0

@@ -40,12 +40,14 @@ export interface Unlisted extends UnlistedCounts {
 
 /** Says what a table leaves out, or returns false if it leaves out nothing. */
 export function unlistedText(unlisted: Unlisted): string | false {
-  const { smaller, withoutRequest, within, neverEvicted, others, staticPods } = unlisted;
+  const { smaller, withoutRequest, within, neverEvicted, over = 0, staticPods } = unlisted;
+  const others = unlisted.others - over;
   const groups: readonly (readonly [number, kind: string, adjective?: string])[] = [
     [neverEvicted, `that ${neverEvicted === 1 ? 'is' : 'are'} never evicted`],
     [smaller, 'without a request', 'smaller '],
     [withoutRequest, 'without a request'],
     [within, `within ${within === 1 ? 'its' : 'their'} request`],
+    [over, `that exceeded ${over === 1 ? 'its' : 'their'} request`],
     [others, `that may be over ${others === 1 ? 'its' : 'their'} request`],
   ];
   const parts = groups

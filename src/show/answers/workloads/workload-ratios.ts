@@ -79,6 +79,7 @@ export const workloadRatios = z
         within: z.int(),
         others: z.int().describe('They may be over their request.'),
         neverEvicted: z.int(),
+        over: z.int().optional().describe('How many of others are known to have exceeded their request.'),
       })
       .optional()
       .describe('How many workloads have no row, by reason. Only with list=overview.'),

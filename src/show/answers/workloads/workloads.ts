@@ -228,7 +228,11 @@ export function workloadListOf(
   const workloads = chosen.map(({ summary, findings, amounts, pods }: Reviewed) => ({
     ...workloadFigures(summary, snapshot),
     ...standingFields(summary, pods, snapshot),
-    findings: plannedFindings(findings, entryOf(summary), summary.recommendedRequestBytes),
+    findings: plannedFindings(
+      findings,
+      entryOf(summary) ?? (isPlanPending(summary, snapshot) ? undefined : 'stays'),
+      summary.recommendedRequestBytes,
+    ),
     limitToRaiseBytes: limitToRaise(summary),
     requestedBytes: amounts.requestedBytes ?? undefined,
     dailyRequestedBytes: amounts.dailyRequestedBytes ?? undefined,
@@ -348,6 +352,10 @@ export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClust
   return stringify(texts, { header: true, columns, cast: { string: spreadsheetText, boolean: String } });
 }
 
+function isPlanPending({ workload }: WorkloadSummary, { plan, unplanned }: Snapshot): boolean {
+  return plan === undefined || (unplanned?.has(workloadKeyText(workload)) ?? false);
+}
+
 export function workloadFigures(
   summary: WorkloadSummary,
   snapshot: Snapshot,
@@ -398,8 +406,7 @@ export function workloadFigures(
     team: teamOf(snapshot, workload),
     killFixRequestBytes: entry?.killFix?.requestBytes,
     advisedRequestBytes: entry && advisedTotalBytes(entry),
-    isPlanPending:
-      snapshot.plan === undefined || (snapshot.unplanned?.has(workloadKeyText(workload)) ?? false),
+    isPlanPending: isPlanPending(summary, snapshot),
     isNeverEvicted: summary.isStatic || (standing !== undefined && isNeverEvicted(standing)),
     higherPodRatio: standing?.higherPod && standing.ratio,
     higherPodRequestBytes: standing?.higherPod?.requestBytes,

@@ -181,15 +181,20 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
   const { change } = explanation.counterfactuals.find((one) => one.kind === 'request') ?? {};
   const ownBytes = leadingStep(pod)?.kind === 'set_memory' && change?.requestBytes;
   const needsPriority = explanation.whyNoRequest !== null && change?.priority !== undefined;
-  const requestBytes = !needsPriority && (advice?.requestBytes ?? ownBytes);
+  // A step for one pod stays within today's limit, which the review may raise.
+  const goesFurther = ownBytes && (advice?.requestBytes ?? 0) > ownBytes;
+  const requestBytes = !needsPriority && (goesFurther ? ownBytes : (advice?.requestBytes ?? ownBytes));
   return (
     <>
       {needsPriority && <RequestWithPriority pod={pod} />}
       {advice && (
         <p>
-          {needsPriority ? 'For ordinary days, the review' : 'The review'} of its workload says:{' '}
-          <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>{advice.step}</a>.
-          {!advice.isQuestion && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
+          {needsPriority ? 'For ordinary days, the review' : 'The review'} of its workload{' '}
+          {goesFurther ? 'advises more than this step:' : 'says:'}{' '}
+          <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>
+            {goesFurther ? 'see its change' : advice.step}
+          </a>
+          .{!advice.isQuestion && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (

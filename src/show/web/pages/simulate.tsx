@@ -92,7 +92,11 @@ export function SimulatePage({ address }: { readonly address: Address }) {
           <Table
             label="Eviction order"
             columns={columns}
-            rows={[...shown.evictions, ...shown.survivors].map((pod) => ({ ...pod, ...scope }))}
+            rows={[...shown.evictions, ...shown.survivors].map((pod) => ({
+              ...pod,
+              ...scope,
+              isKilled: shown.oomKills.some((one) => one.namespace === pod.namespace && one.pod === pod.pod),
+            }))}
           />
         </Card>
       )}
@@ -139,7 +143,13 @@ function resultOf({ evictions, headroomBytes, thresholdBytes, oomLikely, firstKi
 
 type SimulatedPod = Omit<Simulation['survivors'][number], 'kernelRank'> &
   Partial<Simulation['evictions'][number]> &
-  Scope;
+  Scope & { readonly isKilled: boolean };
+
+function outcomeOf({ isCertain, isKilled, ...place }: SimulatedPod): string {
+  if (isCertain !== undefined) return isCertain ? 'evicted' : 'evicted if still needed';
+  if (isKilled) return 'OOM-killed at its limit';
+  return isRankOpen(place) ? 'unknown' : 'stays';
+}
 
 const columns: readonly Column<SimulatedPod>[] = [
   {
@@ -154,17 +164,7 @@ const columns: readonly Column<SimulatedPod>[] = [
         </del>
       ),
   },
-  {
-    label: 'Outcome',
-    value: ({ isCertain, ...place }) =>
-      isCertain === undefined
-        ? isRankOpen(place)
-          ? 'unknown'
-          : 'stays'
-        : isCertain
-          ? 'evicted'
-          : 'evicted if still needed',
-  },
+  { label: 'Outcome', value: outcomeOf },
   { label: 'Group', cell: ({ group }) => <GroupChip group={group} /> },
   bytesColumn('Headroom before', ({ headroomBeforeBytes }) => headroomBeforeBytes),
   bytesColumn('Headroom after', ({ headroomAfterBytes }) => headroomAfterBytes),

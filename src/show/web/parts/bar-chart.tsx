@@ -113,16 +113,15 @@ export function BarChart({
         ))}
         {marks.map(
           (mark, step) =>
-            // A label at the end would not fit.
-            mark !== undefined &&
-            step < (1 - 0.034 * mark.length) * marks.length && (
+            mark !== undefined && (
               <span
                 key={mark}
                 class="chart__mark"
                 style={{ left: `${(100 * step) / marks.length}%` }}
                 aria-hidden="true"
               >
-                {mark}
+                {/* A label at the end would not fit, so only its tick is drawn. */}
+                {step < (1 - 0.034 * mark.length) * marks.length ? mark : '\u200b'}
               </span>
             ),
         )}

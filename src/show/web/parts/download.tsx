@@ -15,7 +15,7 @@ function causeOf(error: unknown): string {
 export function Download({ label, path, file }: Readonly<Record<'label' | 'path' | 'file', string>>) {
   const cluster = new URLSearchParams(path.split('?')[1]).get('cluster');
   const [isBusy, setBusy] = useState(false);
-  const [failure, setFailure] = useState<string>();
+  const [failure, setFailure] = useState<{ readonly path: string; readonly cause: string }>();
   async function save(): Promise<void> {
     if (isBusy) return;
     setBusy(true);
@@ -27,7 +27,7 @@ export function Download({ label, path, file }: Readonly<Record<'label' | 'path'
       Object.assign(document.createElement('a'), { href, download: fileNameIn(file, cluster) }).click();
       setTimeout(() => URL.revokeObjectURL(href), 60_000);
     } catch (error) {
-      setFailure(causeOf(error));
+      setFailure({ path, cause: causeOf(error) });
     } finally {
       setBusy(false);
     }
@@ -37,9 +37,9 @@ export function Download({ label, path, file }: Readonly<Record<'label' | 'path'
       <button type="button" class="button" aria-disabled={isBusy} onClick={save}>
         {isBusy ? 'Preparing…' : label}
       </button>
-      {failure !== undefined && (
+      {failure?.path === path && (
         <p role="alert" class="notice tone-warning">
-          No download: {failure}
+          No download: {failure.cause}
         </p>
       )}
     </>

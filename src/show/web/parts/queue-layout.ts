@@ -61,7 +61,10 @@ const byMemory = (pod: MemoryPod): ListedPod => ({
 /** The kernel spares no pod, and its ranks replace the kubelet's. */
 function inKernelOrder(pods: readonly (MemoryPod & { readonly kernelRank: number | null })[]): ListedPod[] {
   return sortBy(pods, ({ kernelRank }) => kernelRank).map((pod) => ({
-    ...byMemory(pod),
+    namespace: pod.namespace,
+    pod: pod.pod,
+    usage: pod.usageBytes,
+    request: pod.requestBytes,
     ...rankFields(pod.kernelRank === null ? undefined : exactRank(pod.kernelRank)),
     group: (pod.usageBytes ?? 0) > (pod.requestBytes ?? Infinity) ? 'exceeds_request' : 'within_request',
   }));

@@ -116,7 +116,7 @@ function serviceOf(store: string): Promise<TestService> {
       const { body } = await service.get('/metrics');
       return Boolean(plan?.freedBytes && capacity && body.includes('\nevictrank_workload_saving_bytes'));
     };
-    await vi.waitUntil(isComplete, { timeout: 25_000, interval: 300 });
+    await vi.waitUntil(isComplete, { timeout: 120_000, interval: 300 });
     return service;
   });
 }

@@ -152,7 +152,9 @@ function requestsText(pool: PoolCapacity): string | undefined {
     largestIncrease: raise,
     plannedBytes,
   } = pool;
-  const lowering = lower && `Lowering ${lower.namespace}/${lower.workload} frees ${size(lower.changeBytes)}.`;
+  const proviso = pool.needsOwnManifests ? ', if its manifest is only for this cluster' : '';
+  const lowering =
+    lower && `Lowering ${lower.namespace}/${lower.workload} frees ${size(lower.changeBytes)}${proviso}.`;
   if (verdict === 'under_requested') {
     const gapBytes = over ? over.usageBytes - over.requestedBytes : 0;
     const addedBytes = (plannedBytes ?? Number.NaN) - pool.requestedBytes;

@@ -194,7 +194,8 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
           <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>
             {goesFurther ? 'see its change' : advice.step}
           </a>
-          .{!advice.isQuestion && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
+          .
+          {!advice.isQuestion && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (

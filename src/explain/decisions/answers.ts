@@ -90,4 +90,6 @@ export function patchCommand(
 
 export const evictedEarly = 'If the peak does return, its pods are evicted early.';
 export const floorStays = 'The floor stays until you remove it.';
-export const alertsEnd = 'The entry also ends its ratio alerts.';
+export const alertsEnd = 'This entry silences its ratio alerts.';
+/** While the peak counts, the earlier weeks that a cut needs are not read. */
+export const mayBeCut = 'Without that peak, a review may also advise a lower request.';

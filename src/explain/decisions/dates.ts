@@ -17,10 +17,13 @@ function rangeText(first: number, last: number): string {
   return `${from} to ${last - first < 28 && from.slice(0, 3) === to.slice(0, 3) ? to.slice(4) : to}`;
 }
 
-/** Such as `Will the peak of Dec 20 to 22 come back?`. */
-export function comesBackQuestion(days: readonly number[]): string {
+/** Such as `Dec 3 and Dec 20 to 22`. More ranges are named by their first and last day. */
+export function daysText(days: readonly number[]): string {
   const ranges = rangesOf(new Set(days)).toReversed();
-  const texts = ranges.map(({ first, last }) => rangeText(first, last));
-  const when = ranges.length > 2 ? rangeText(Math.min(...days), Math.max(...days)) : texts.join(' and ');
-  return `Will the ${ranges.length > 1 ? 'peaks' : 'peak'} of ${when} come back?`;
+  if (ranges.length > 2) return rangeText(Math.min(...days), Math.max(...days));
+  return ranges.map(({ first, last }) => rangeText(first, last)).join(' and ');
+}
+
+export function comesBackQuestion(days: readonly number[]): string {
+  return `Will the ${rangesOf(new Set(days)).length > 1 ? 'peaks' : 'peak'} of ${daysText(days)} come back?`;
 }

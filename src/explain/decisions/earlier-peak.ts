@@ -6,7 +6,7 @@ import { count, sentences } from '../../base/foundation/words.ts';
 import type { HeldCut } from '../../rank/cluster/workloads/workload-figures.ts';
 import { earlierPeakText } from '../sizing/look-back-text.ts';
 import { evictedEarly, exception, requesting } from './answers.ts';
-import { comesBackQuestion, dayText } from './dates.ts';
+import { comesBackQuestion, daysText, dayText } from './dates.ts';
 import type { Asked, DecisionContext, DecisionFacts } from './decision.ts';
 
 export function aboutEarlierPeak(cut: HeldCut, facts: DecisionFacts, context: DecisionContext): Asked {
@@ -18,7 +18,7 @@ export function aboutEarlierPeak(cut: HeldCut, facts: DecisionFacts, context: De
     kind: 'earlier_peak',
     question: comesBackQuestion(highDays),
     facts: sentences(
-      `It used ${earlierPeakText(lookBack)}${length}, and at most ${formatMebibytes(otherBytes)} ${highDays.length > 1 ? 'outside those' : 'on all other'} days.`,
+      `It used ${earlierPeakText(lookBack)}${length}, and at most ${formatMebibytes(otherBytes)} ${highDays.length > 1 ? `outside ${daysText(highDays)}` : 'on all other days'}.`,
       endedWith && `That usage ended with a ${endedWith} on ${dayText(highDays.at(-1) ?? 0)}.`,
     ),
     yes: {

@@ -9,7 +9,15 @@ import { type LargeRaise, largeRaiseFlag } from '../sizing/large-raise.ts';
 import { roundUp } from '../sizing/memory-amount.ts';
 import { fewPodsText } from '../sizing/pod-peaks.ts';
 import { limitAfterKill } from '../sizing/recommendation.ts';
-import { alertsEnd, evictedEarly, exception, patchCommand, requesting, withoutRoom } from './answers.ts';
+import {
+  alertsEnd,
+  evictedEarly,
+  exception,
+  mayBeCut,
+  patchCommand,
+  requesting,
+  withoutRoom,
+} from './answers.ts';
 import { comesBackQuestion, dayText } from './dates.ts';
 import type { Asked, DecisionContext, DecisionFacts } from './decision.ts';
 import { evictionText, otherDaysText, rareFacts } from './rare-peak.ts';
@@ -52,7 +60,7 @@ export function aboutEarlierRevisions(
     yes: agreeing(raise, 'If a release has fixed it, that memory stays unused.', facts, context),
     no: {
       ...requesting(requestBytes, facts),
-      risk: isKilled ? 'If the peak does return, it is killed again.' : evictedEarly,
+      risk: isKilled ? 'If the peak does return, it is killed again.' : `${evictedEarly} ${mayBeCut}`,
       copy: exception({ skip: days }, facts, context),
     },
   };
@@ -93,7 +101,8 @@ export function aboutLargeRaise(raise: LargeRaise, facts: DecisionFacts, context
 function peakFacts(raise: LargeRaise, facts: DecisionFacts, context: DecisionContext): string[] {
   const { fewPods, otherDays } = facts;
   const amount = formatAmount(raise.peakBytes);
-  const date = otherDays ? ` on ${dayText(dayOf(otherDays.peakHour))}` : '';
+  const isDaily = (facts.hourly?.typicalPeakBytes ?? 0) >= raise.peakBytes * similarRatio;
+  const date = otherDays && !isDaily ? ` on ${dayText(dayOf(otherDays.peakHour))}` : '';
   // The pods of `fewPods` are still running, so no eviction ended their peak. The week's peak may be that of an earlier pod.
   const evicted = otherDays && !fewPods ? evictionText(otherDays.peakHour, context) : '';
   const isOfFew = fewPods !== undefined && formatAmount(fewPods.peakBytes) === amount;

@@ -1,12 +1,12 @@
 /** The decision about a peak that is too rare to set the request. */
 
 import { formatAmount } from '../../base/foundation/byte-text.ts';
-import { capitalized } from '../../base/foundation/words.ts';
+import { capitalized, sentences } from '../../base/foundation/words.ts';
 import type { RarePeak } from '../../rank/cluster/workloads/workload-figures.ts';
 import { dayOf } from '../sizing/day-row.ts';
 import { fitsNodes, NEAR_LIMIT_RATIO } from '../sizing/gate.ts';
 import type { RaiseFacts } from '../sizing/large-raise.ts';
-import { evictedEarly, exception, floorStays, requesting, withoutRoom } from './answers.ts';
+import { evictedEarly, exception, floorStays, mayBeCut, requesting, withoutRoom } from './answers.ts';
 import { comesBackQuestion } from './dates.ts';
 import type { Asked, DecisionContext, DecisionFacts } from './decision.ts';
 
@@ -64,7 +64,10 @@ export function aboutRarePeak(rarePeak: RarePeak, facts: DecisionFacts, context:
         facts,
         isUnlimited ? ', and set a memory limit' : '',
       ),
-      risk: isUnlimited ? 'Without a limit, another runaway can fill its node.' : evictedEarly,
+      risk: sentences(
+        isUnlimited ? 'Without a limit, another runaway can fill its node.' : evictedEarly,
+        recommendedRequestBytes <= requestBytes && mayBeCut,
+      ).join(' '),
       copy: exception({ skip: days }, facts, context),
     },
   };

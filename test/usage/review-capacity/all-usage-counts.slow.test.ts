@@ -69,29 +69,30 @@ test("a ratio is that of the window's highest sample, in the review and in the t
   expect(wrong, table).toEqual([]);
 });
 
-test('each answer gives the amount that its question names', async () => {
-  const questions = review.workloads.flatMap(({ workload: name, statusNote: note }) => {
-    const entry = /\{workload: .*?\}/.exec(note ?? '')?.[0];
-    const amount = (pattern: RegExp) => mi(Number(pattern.exec(note ?? '')?.[1]));
-    const [yes, no] = [amount(/will return, request (\d+)Mi/), amount(/(?:Otherwise|if not, \w+) (\d+)Mi/)];
-    return entry ? { name, entry, yes, no, isKept: /if not, keep/.test(note ?? '') } : [];
+test.each(['Yes', 'No'])('each answer %s gives the amount that its question names', async (label) => {
+  const asked = review.workloads.flatMap(({ workload: name, requestBytes, decision }) => {
+    const answer = decision?.answers.find((one) => one.label === label);
+    return answer?.copy
+      ? { name, kind: decision?.kind, todayBytes: requestBytes, answer, text: answer.copy.text }
+      : [];
   });
-  const raises = questions.filter(({ yes }) => yes > 0);
-  expect([raises.length, questions.length - raises.length].map((length) => length > 0)).toEqual([true, true]);
-
-  const agreed = await reviewWith('--include-large');
-  expect(raises.map(({ name }) => patchedBytes(name))).toEqual(
-    raises.map(({ name }) => rowOf(name).requestBytes),
+  expect(new Set(asked.map(({ kind }) => kind)).size).toBeGreaterThan(1);
+  const entries = asked.flatMap(({ text }) =>
+    text.startsWith('- ') ? text.slice(2).replace('""', 'test') : [],
   );
-  expect(raises.map(({ name }) => patchedBytes(name, agreed))).toEqual(raises.map(({ yes }) => yes));
-
-  const skipped = await reviewWith(...questions.map(({ entry }) => `--review.exception=${entry}`));
-  // If today's request is enough without those days, a lower one may be proven next.
-  const amounts = questions.map(({ name, no, isKept }) =>
-    Math.max(patchedBytes(name, skipped), isKept ? no : 0),
-  );
-  expect(amounts).toEqual(questions.map(({ no }) => no));
-  expect(questions.map(({ name }) => rowOf(name, skipped).peakBytes)).toEqual(
-    questions.map(({ name }) => rowOf(name).peakBytes),
-  );
+  const flags = [
+    ...(label === 'Yes' ? ['--include-large'] : []),
+    ...entries.map((entry) => `--review.exception=${entry}`),
+  ];
+  const answered = await reviewWith(...flags);
+  const wrong = asked.filter(({ name, todayBytes, answer }) => {
+    const bytes = patchedBytes(name, answered);
+    // If today's request is enough without the skipped days, a lower one may be proven next.
+    const isKept = label === 'No' && answer.requestBytes === todayBytes;
+    return (
+      (isKept ? bytes > Number(todayBytes) : bytes !== answer.requestBytes) ||
+      rowOf(name, answered).peakBytes !== rowOf(name).peakBytes
+    );
+  });
+  expect(wrong.map((one) => ({ ...one, got: rowOf(one.name, answered) }))).toEqual([]);
 });

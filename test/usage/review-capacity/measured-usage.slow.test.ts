@@ -1,34 +1,15 @@
 /** Histories in which load and releases coincide. Amounts are in MiB, and times in days before now. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
+import type { PodSpec } from '../../../demo/cluster/pod.ts';
 import { dayMs, hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
+import { dayText } from '../../../src/explain/decisions/dates.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { commandOutput, type ReviewJson } from '../../support/review.ts';
-import { ago, nowMs, release, storeOf } from './month.ts';
+import { ago, killed, nowMs, release, releases, sized, storeOf } from './month.ts';
 
-type Usage = number | ((timeMs: number) => number);
-type Release = readonly [from: number, usage: Usage, revision?: number];
-
-function releases(id: string, amounts: ContainerSpec, ...all: readonly Release[]): PodSpec[] {
-  return all.map(([from, use, revision], i) => {
-    const usage = typeof use === 'number' ? mi(use) : use;
-    const to = all[i + 1]?.[0];
-    const restarts = amounts.restarts?.filter(({ atMs }) => atMs > ago(from) && atMs < ago(to ?? 0)) ?? [];
-    const containers = [{ request: mi(4096), limit: mi(6144), usage, ...amounts, restarts }];
-    const pod = release(id, 0, {
-      hash: `84c7d9b6f${'456789'[revision ?? i]}`,
-      from,
-      containers,
-      ...(to && { to }),
-    });
-    return { ...pod, name: pod.name.replace(/p$/, 'bcdfgh'[i] ?? '') };
-  });
-}
-
-const killed = (...days: number[]) => days.map((day) => ({ atMs: ago(day), reason: 'OOMKilled' as const }));
-const sized = (request: number, limit = request) => ({ request: mi(request), limit: mi(limit) });
 const piling = (timeMs: number) => mi(1000 + 2400 * Math.min(1, (timeMs - ago(19)) / (6 * dayMs)));
 const leaking = (timeMs: number) => mi(300 + (700 * (timeMs - ago(6))) / (4 * dayMs));
 const provisioner = releases('infra/provisioner', sized(1200), [40, 30], [8, 30], [3, 30]);
@@ -130,12 +111,11 @@ test.each([
   });
   expect(rowOf(name)?.killFixRequestBytes).toBeNull();
   const screen = await run(`apps/${name}`);
-  expect(screen).toContain(`its ${event} of ${formatDate(ago(days))}`);
-  const flags = /--patch((?: --[a-z-]+)+)/.exec(screen)?.[1]?.replace(/ --prometheus$/, '') ?? '';
-  expect(await run(`review apps/${name} --patch${flags}`), screen).toContain(`memory: ${raised}Mi`);
-  const answered = await reviewWith(`--review.exception=${/\{workload: .*?\}/.exec(screen)?.[0]}`);
-  expect(rowOf(name, answered)?.status).not.toBe('needs_decision');
-  expect(rowOf(name, answered)?.plannedRequestBytes ?? mi(kept)).toBeLessThanOrEqual(mi(kept));
+  expect(screen).toContain(`Before its ${event} of ${dayText(Math.floor(ago(days) / dayMs))}`);
+  expect(rowOf(name)?.decision?.answers.map(({ requestBytes }) => requestBytes)).toEqual([
+    mi(raised),
+    mi(kept),
+  ]);
 });
 
 test('two calm days are too few to hold a raise back', () => {

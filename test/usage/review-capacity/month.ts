@@ -1,7 +1,7 @@
 /** Small stores with five weeks. Amounts are in MiB, and times in days before now. */
 // cspell:ignore bcdf
 import { seriesOf } from '../../../demo/cluster/cluster-series.ts';
-import type { PodSpec } from '../../../demo/cluster/pod.ts';
+import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
 import { dayMs, gi, hourMs, mi, minuteMs } from '../../../demo/cluster/units.ts';
 import type { WrittenSeries } from '../../../demo/remote-write.ts';
 import { clusterOf } from '../../support/cluster.ts';
@@ -96,3 +96,27 @@ export function* storeOf({
 export function* withoutOwners(all: Iterable<WrittenSeries>): Generator<WrittenSeries> {
   for (const one of all) if (one.labels.__name__ !== 'kube_replicaset_owner') yield one;
 }
+
+type Usage = number | ((timeMs: number) => number);
+type Rollout = readonly [from: number, usage: Usage, revision?: number];
+
+/** One pod for each rollout. A rollback names an earlier revision. */
+export function releases(id: string, amounts: ContainerSpec, ...all: readonly Rollout[]): PodSpec[] {
+  return all.map(([from, use, revision], i) => {
+    const usage = typeof use === 'number' ? mi(use) : use;
+    const to = all[i + 1]?.[0];
+    const restarts = amounts.restarts?.filter(({ atMs }) => atMs > ago(from) && atMs < ago(to ?? 0)) ?? [];
+    const containers = [{ request: mi(4096), limit: mi(6144), usage, ...amounts, restarts }];
+    const pod = release(id, 0, {
+      hash: `84c7d9b6f${'456789'[revision ?? i]}`,
+      from,
+      containers,
+      ...(to && { to }),
+    });
+    return { ...pod, name: pod.name.replace(/p$/, 'bcdfgh'[i] ?? '') };
+  });
+}
+
+export const killed = (...days: number[]) =>
+  days.map((day) => ({ atMs: ago(day), reason: 'OOMKilled' as const }));
+export const sized = (request: number, limit = request) => ({ request: mi(request), limit: mi(limit) });

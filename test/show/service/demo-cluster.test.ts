@@ -109,9 +109,9 @@ describe('the service on the demo cluster', () => {
       metrics.workloadPlanPending.name,
       metrics.workloadCutNote.name,
       metrics.workloadSaving.name,
-      metrics.workloadEarlierPeak.name,
       // There is only one cluster.
       metrics.workloadSharedChange.name,
+      metrics.workloadEarlierPeak.name,
       // No request was raised, and no workload that is never evicted is over its request.
       metrics.workloadAdjustedPeakRatio.name,
       metrics.workloadLeakKills.name,

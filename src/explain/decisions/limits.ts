@@ -23,7 +23,7 @@ export function aboutGrowth(leak: LeakTrend, facts: DecisionFacts, context: Deci
     ...requesting(
       floorBytes,
       facts,
-      `, and bound what grows${floorBytes > limitBytes ? '. Raise the limit with it' : ''}`,
+      `, and give its cache or data a bound${floorBytes > limitBytes ? '. Raise the limit with it' : ''}`,
     ),
     risk: 'If it outgrows that, the question returns.',
     copy: exception({ floorBytes }, facts, context),
@@ -36,9 +36,9 @@ export function aboutGrowth(leak: LeakTrend, facts: DecisionFacts, context: Deci
       ...requesting(
         requestBytes,
         facts,
-        `, and fix the code${isUnbounded ? '. Until then, set a memory limit' : ''}`,
+        ` until a release ends it${isUnbounded ? ', and set a memory limit' : ''}`,
       ),
-      risk: `${alertsEnd} Remove it with the fix.`,
+      risk: `${alertsEnd} Remove it with that release.`,
       copy: exception({ isIgnored: true }, facts, context),
     },
     no: fitsNodes(facts, floorBytes) ? room : withoutRoom,

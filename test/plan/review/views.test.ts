@@ -36,7 +36,7 @@ describe.each([80, 100, 120])('a terminal of %i columns', (columns) => {
     expect(namesIn(screen).join(' ')).toBe('killed low6 low5 low4 low3 high6 high5 high4');
     expect(screen).toMatch(/shop\/low5 +100Mi +→ 1150Mi +1000% /);
     expect(screen.replaceAll('\n', ' ')).toContain(
-      'Not shown: 2 raises, 4 reductions and shop/leaking, which keeps growing.  note     Lower requests cover the last 7 days. apply',
+      'Not shown: 2 raises, 4 reductions and shop/leaking, which keeps growing.  note     Lower requests cover the last 7 days, so a monthly peak may be missing. apply',
     );
   });
 

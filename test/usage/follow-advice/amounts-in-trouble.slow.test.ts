@@ -80,19 +80,23 @@ test.each([
   { name: 'replay', peak: '10.5Gi', others: '6000Mi', wantFirst: 11_904, wantSecond: 6656 },
 ])('the question about $name has its other days and both amounts', async (story) => {
   const { name, peak, others, wantFirst, wantSecond } = story;
-  const amounts = `it needs its highest peak, request ${wantFirst}Mi (see this review with apps/${name} --include-large); if not, request ${wantSecond}Mi, and set a limit`;
+  const question = `Does it need ${peak} per pod?`;
   const shown = await screen(`apps/${name}`);
-  expect(shown).toMatch(
-    new RegExp(`^Decide how much apps/${name} should request\\. .*It peaked at ${peak} `),
-  );
+  expect(shown).toContain(`apps/${name}: ${question} It peaked at ${peak} on `);
   expect(shown).toContain(`On other days, it peaks at ${others}.`);
-  expect(shown).toContain(
-    `do If it needs its highest peak, request ${wantFirst}Mi. This checks the room, and prints the change: kubectl evictrank review -n apps ${name} --patch --include-large `,
-  );
-  expect(shown).toContain(` If not, request ${wantSecond}Mi, and set a limit.`);
   expect(shown).not.toMatch(/grew|growing/);
-  expect(rowOf(name)).toContain(`It peaked at ${peak}; on other days, it peaks at ${others}. If ${amounts}`);
-  expect(report).toContain(amounts);
+  for (const text of [shown, review]) {
+    expect(text).toMatch(
+      new RegExp(
+        `Yes Request ${wantFirst}Mi, .*?: kubectl evictrank review -n apps ${name} --patch --include-large `,
+      ),
+    );
+    expect(text).toMatch(
+      new RegExp(`No Request ${wantSecond}Mi, which adds \\S+, and set a memory limit\\.`),
+    );
+  }
+  expect(rowOf(name)).toContain(question);
+  expect(report).toMatch(new RegExp(`equest ${wantFirst}Mi.*equest ${wantSecond}Mi`));
 });
 
 test('a killed CronJob has its new limit, although it has no pod', async () => {
@@ -101,10 +105,10 @@ test('a killed CronJob has its new limit, although it has no pod', async () => {
 });
 
 test('a cache that fills its limit keeps growing, and is not called a leak', async () => {
-  const question = 'sk its owner whether it is a leak, or a cache that needs a bound or more room';
+  const question = /Is its growth a leak\?|sk its owner whether it is a leak/;
   for (const text of [await screen('apps/redis'), review, report]) {
     expect(text).toMatch(/(keeps growing|Keeps growing<\/strong>: grows) by [\d.]+ ?MiB? an hour/);
-    expect(text).toContain(question);
+    expect(text).toMatch(question);
     expect(text).not.toMatch(/Fix the code|\bleaks\b|(find|fix) (the|its) leak/i);
   }
 });

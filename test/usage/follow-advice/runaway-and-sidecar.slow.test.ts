@@ -61,15 +61,13 @@ const podOf = (namespace: string) => store.cluster.pods.find((pod) => pod.namesp
 test('after a runaway, the workload and the review ask its owner', async () => {
   const own = await screen('reporting/export-worker');
   expect(own).toMatch(
-    /^Decide how much reporting\/export-worker should request. It has 1024Mi, and no known limit. It grew to 12.7Gi once, 2 days ago, and was evicted./,
+    /^reporting\/export-worker: Will the peak of Jun 15 come back\? It grew to 12.7Gi once, and was evicted./,
   );
   expect(own).toContain('On other days, it peaks at 788Mi.');
-  expect(own).toContain(
-    'do Keep 1024Mi, or request 14336Mi if it needs its highest peak. A memory limit would stop it before it fills a node.',
-  );
+  expect(own).toMatch(/Yes Request 14336Mi, which adds 26Gi\..* No Keep 1024Mi, and set a memory limit\./);
   const review = await screen('review');
   expect(review).toMatch(
-    /Needs a decision .*reporting\/export-worker 1024Mi stays 1270% It grew to 12.7Gi once; on other days, it peaks at 788Mi\. Keep 1024Mi, or request 14336Mi if/,
+    /Needs a decision .*reporting\/export-worker 1024Mi stays 1270% It grew to 12.7Gi once\. On other days, it peaks at 788Mi\. Will the peak of Jun 15 come back\? If so, request 14336Mi/,
   );
   expect(review).not.toMatch(/add (a|\d+) node/);
 });
@@ -77,7 +75,7 @@ test('after a runaway, the workload and the review ask its owner', async () => {
 test("a runaway's eviction is prevented by a limit, and not by the request of its ordinary days", async () => {
   const shown = await screen('evictions', 'reporting/export-worker');
   expect(shown).toContain(
-    'Set a memory limit against a runaway, or request 14336Mi if it needs its highest peak.',
+    'If so, request 14336Mi, which adds 26Gi. If not, keep 1024Mi, and set a memory limit.',
   );
   expect(shown).not.toContain('Keep 1024Mi');
   const [, used] = /used (?:at least )?([\d.]+Gi)/.exec(shown) ?? [];

@@ -268,8 +268,8 @@ describe('a cut that an earlier peak holds back', () => {
       const run = await startKubelets(withPod('orders', { usedMi }, held), store);
       return oneLine((await run('shop/orders')).stdout);
     };
-    expect(await screenAt(500)).toContain('576Mi would do');
-    expect(await screenAt(3000)).not.toContain('would do');
+    expect(await screenAt(500)).toContain('Lower it to 576Mi');
+    expect(await screenAt(3000)).not.toContain('Lower it to');
   });
 });
 

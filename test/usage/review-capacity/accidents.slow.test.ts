@@ -444,8 +444,8 @@ async function output(...args: string[]): Promise<string> {
 }
 
 test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
-  const check = 'this review with apps/leak-and-rollouts --include-large';
-  const question = `on most days, it peaks about as high; if it needs that much, request 12032Mi (see ${check}); if not, set a limit against a leak or a runaway`;
+  const question =
+    'on most days, it peaks about as high. Does it need 10.7Gi per pod? If so, request 12032Mi, which adds 10.8 GiB. If not, keep 1024Mi, and set a memory limit';
   const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-rollouts') ?? {};
   expect(recommendedRequestBytes).toBe(mi(12_032));
   expect(findings[0]).toMatchObject({ id: 'under_requested', remedy: question });
@@ -454,23 +454,25 @@ test('a large raise keeps its amount in JSON, and its findings ask the owner', (
 test('the screen of a large raise asks its owner', async () => {
   const shown = await output('apps/leak-and-rollouts');
   expect(shown).toMatch(
-    /^Decide how much apps\/leak-and-rollouts should request\. It has 1024Mi, and no known limit\. It peaked at 10\.7Gi \d+ h ago, and was evicted\. On most days, it peaks about as high\./,
+    /^apps\/leak-and-rollouts: Does it need 10\.7Gi per pod\? It peaked at 10\.7Gi, and was evicted\. On most days, it peaks about as high\./,
   );
   expect(shown).toContain(
-    `do If it needs that much, request 12032Mi. This checks the room, and prints the change: kubectl evictrank review -n apps leak-and-rollouts --patch --include-large --prometheus.url=${prometheus.url} If not, set a limit against a leak or a runaway. Only a limit keeps it from filling its node.`,
+    `Run this to check the room, and to print the patch: kubectl evictrank review -n apps leak-and-rollouts --patch --include-large --prometheus.url=${prometheus.url} No Keep 1024Mi, and set a memory limit. Only a limit keeps it from filling its node.`,
   );
 });
 
 test('a large raise does not hide the step for a killed sidecar', async () => {
   const shown = await output('apps/large-with-killed-sidecar');
   expect(shown).toContain(' --patch --include-large --raise-limits ');
-  expect(shown).toContain('. In either case, raise the limit of logs to 512Mi, because it was OOM-killed.');
+  expect(shown).toContain(
+    'Its container logs was OOM-killed, and needs a higher limit of 512Mi in either case.',
+  );
 });
 
 test('the review lists large raises, and asks for no nodes', async () => {
   const shown = await output('review');
   expect(shown).toMatch(
-    /apps\/replicas-leak-in-turn [^;]* It peaked at \S+; on most days, it peaks about as high\. If it needs that much, request \d+Mi \(see /,
+    /apps\/replicas-leak-in-turn [^;]* It peaked at \S+ On most days, it peaks about as high\. Does it need \S+ per pod\? If so, request \d+Mi/,
   );
   expect(shown).not.toMatch(/add (a|\d+) node|larger nodes|Memory is short/);
 });
@@ -478,7 +480,7 @@ test('the review lists large raises, and asks for no nodes', async () => {
 test('only --include-large patches a large raise', async () => {
   const patch = (...flags: string[]) => output('review', 'leak-and-rollouts', '--patch', ...flags);
   expect(await patch()).toBe(
-    '# Left out, because a large raise without a limit needs a decision (see --include-large): apps/Deployment/leak-and-rollouts. ',
+    '# Left out, because the raise needs a decision (see --include-large): apps/Deployment/leak-and-rollouts. ',
   );
   expect(await patch('--include-large')).toContain('memory: 12032Mi');
 });

@@ -300,7 +300,7 @@ describe('a cluster with five weeks', () => {
   test.each([
     [
       'billing/ledger',
-      `Decide whether billing/ledger should keep 4096Mi. It peaked at 900Mi in the last 7 days, 22% of its request. It used 3400Mi on ${dateOf(19)}`,
+      `billing/ledger: Will the peak of .* come back\\? It peaked at 900Mi in the last 7 days, 22% of its request. It used 3400Mi on ${dateOf(19)}`,
     ],
     ['billing/invoices', `2240Mi covers its peak of 2000Mi on ${dateOf(30)}, the highest in 35 days`],
     ['shop/search', 'plus a margin of 15%, and covers 35 days'],

@@ -1,4 +1,5 @@
 /** One judge sees all 35 days, in a store that has the owners of all pods. Amounts are in MiB, and times in days before now. */
+
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ContainerSpec, PodSpec } from '../../../demo/cluster/pod.ts';
 import { dayMs, hourMs, mi } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
+import { dayText } from '../../../src/explain/decisions/dates.ts';
 import { loopAt } from '../../show/service/loop-at.ts';
 import { startHoldingProxy } from '../../support/holding-proxy.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
@@ -236,12 +238,12 @@ test('a higher sample after a kill is the peak, and the kill still decides the a
 
 test('one answer skips all days that stand out, and gives the amount that the question names', async () => {
   const screen = await run('shop/twice');
-  const lastDay = formatDate(ago(12 - 35) + 3 * hourMs);
-  expect(screen).toMatch(new RegExp(`more than now on \\d other days?, which counts until ${lastDay}`));
+  const lastDay = dayText(Math.floor((ago(12 - 35) + 3 * hourMs) / dayMs));
   expect(screen).toMatch(
-    /should keep 4096Mi\. It peaked at 500Mi in the last 7 days, 12% of its request\. It used/,
+    /Will the peaks of .* and .* come back\? It peaked at 500Mi in the last 7 days, 12% of its request\. It used/,
   );
-  expect(screen).toContain('That holds its request at 4096Mi. Otherwise 688Mi would do');
+  expect(screen).toContain(`Yes Keep 4096Mi. That peak counts until ${lastDay}`);
+  expect(screen).toContain('No Lower it to 688Mi');
   const reviewWith = (entry: string) =>
     commandOutput(nowMs, [
       'review',
@@ -253,11 +255,13 @@ test('one answer skips all days that stand out, and gives the amount that the qu
       `--prometheus.url=${prometheus.url}`,
       `--review.exception=${entry}`,
     ]);
-  expect(await reviewWith(/\{workload: .*?\}/.exec(screen)?.[0] ?? '')).toMatch(/4096Mi +→ 688Mi/);
+  expect(
+    await reviewWith(/\{workload: [^}]*skip.*?\}/.exec(screen)?.[0].replace('""', 'test') ?? ''),
+  ).toMatch(/4096Mi +→ 688Mi/);
   const first = `${formatDate(ago(26))}/${formatDate(ago(24))}`;
   const again = await reviewWith(`{workload: shop/twice, skip: [${first}], reason: test}`);
   expect(again.replace(/\s+/g, ' ')).toContain(
-    `give its entry in review.exception skip: [${first}, ${formatDate(ago(12))}`,
+    `{workload: shop/twice, skip: [${first}, ${formatDate(ago(12))}`,
   );
 });
 
@@ -294,7 +298,12 @@ test('a second review has the same advice, and reads no earlier hours', async ()
   try {
     await run(line, 'one', proxy.url);
     proxy.forget();
-    expect(JSON.parse(await run(line, 'one', proxy.url)).workloads).toEqual(review.workloads);
+    // The commands in decisions repeat the flags of their review.
+    const withoutCopies = (json: string) =>
+      JSON.parse(json, (key, value) => (key === 'copy' ? undefined : value));
+    expect(withoutCopies(await run(line, 'one', proxy.url)).workloads).toEqual(
+      withoutCopies(JSON.stringify(review)).workloads,
+    );
     expect(proxy.queries.filter(({ startMs }) => startMs < ago(12))).toEqual([]);
   } finally {
     await proxy.stop();

@@ -101,7 +101,7 @@ test.each([
   ['earlier', 'ready'],
 ])('the exception that the question about %s prints answers it', async (name, status) => {
   expect(rowOf(plain, name)?.status).toBe('needs_decision');
-  const [entry] = /\{workload: .*?\}/.exec(await run(`shop/${name}`)) ?? [];
+  const entry = /\{workload: [^}]*skip.*?\}/.exec(await run(`shop/${name}`))?.[0].replace('""', 'test');
   const answered = JSON.parse(await run('review', '-o', 'json', `--review.exception=${entry}`));
   expect(rowOf(answered, name)?.status).toBe(status);
 });
@@ -132,8 +132,8 @@ test('peaks and ratios stay as they were measured', async () => {
 test('a review says that its lower requests leave out skipped days', async () => {
   const noteOf = async (...flags: string[]): Promise<string | undefined> =>
     /Lower requests cover .*?\./s.exec(await run('review', ...flags))?.[0].replace(/\s+/g, ' ');
-  expect(await noteOf()).toMatch(/the last \d+ days\.$/);
-  expect(await noteOf(...skips)).toMatch(/the last \d+ days, except on skipped days\.$/);
+  expect(await noteOf()).toMatch(/the last \d+ days, so a monthly peak may be missing\.$/);
+  expect(await noteOf(...skips)).toMatch(/the last \d+ days, except on skipped days, so/);
 });
 
 test('a pull request says that a higher request leaves out skipped days', async () => {

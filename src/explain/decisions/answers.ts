@@ -73,7 +73,7 @@ export function exception(change: Change, facts: DecisionFacts, { target }: Deci
 /** Roles and groups add a few characters to the names that Kubernetes allows. */
 export const workloadName = /^[a-z\d][\w.:=+-]*$/i;
 
-/** Returns the review that prints a raise with these flags, or undefined if no command can name the workload. */
+/** Returns the workload's review with these flags, or undefined if no command can name the workload. */
 export function patchCommand(
   flags: readonly string[],
   { workload, family = workload }: DecisionFacts,
@@ -81,7 +81,7 @@ export function patchCommand(
 ): Copy | undefined {
   if (![family.namespace, family.name].every((word) => workloadName.test(word)) || !canReview(target))
     return undefined;
-  const words = ['evictrank', 'review', ...workloadWords(family.name, family, target), '--patch', ...flags];
+  const words = ['evictrank', 'review', ...workloadWords(family.name, family, target), ...flags];
   const place = entry?.placeNote
     ? 'Run this to check the room first.'
     : 'Run this to check the room, and to print the patch.';

@@ -57,7 +57,7 @@ export function aboutLimit({ requestBytes }: KillFix, facts: DecisionFacts, cont
     yes: {
       ...requesting(requestBytes, facts, ', and raise the limit with it'),
       risk: 'A leak would fill that limit too.',
-      copy: patchCommand(['--raise-limits'], facts, context),
+      copy: patchCommand(['--raise-limits', '--patch'], facts, context),
     },
     no: {
       ...requesting(facts.requestBytes ?? 0, facts),

@@ -30,7 +30,7 @@ function agreeing(
 ): Asked['yes'] {
   const { requestBytes, needsHigherLimit } = raise;
   if (requestBytes === undefined) return withoutRoom;
-  const flags = [largeRaiseFlag, ...(needsHigherLimit ? ['--raise-limits'] : [])];
+  const flags = ['--patch', largeRaiseFlag, ...(needsHigherLimit ? ['--raise-limits'] : [])];
   return {
     ...requesting(
       requestBytes,

@@ -1,5 +1,6 @@
 /** The days that a lower request covers, with one character for each. */
 
+import { dayMs } from '../../../base/foundation/time.ts';
 import { dayText } from '../../../explain/decisions/dates.ts';
 import { dailyPeaksOf } from '../../../explain/sizing/day-row.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
@@ -17,11 +18,17 @@ interface DayChart {
   readonly legend: readonly string[];
 }
 
-/** A full bar is today's request, or a higher peak. Returns undefined if the earlier weeks were not read. */
-export function dayChart(summary: WorkloadSummary): DayChart | undefined {
+/**
+ * A full bar is today's request, or a higher peak. The chart starts with the first day that was read. Returns undefined if that
+ * is within the window, whose own chart has hours.
+ */
+export function dayChart(summary: WorkloadSummary, windowSeconds: number): DayChart | undefined {
   const { row, highDays: [highDay] = [] } = summary.lookBack ?? {};
   if (row === undefined) return undefined;
-  const days = dailyPeaksOf(summary);
+  const all = dailyPeaksOf(summary);
+  const unread = all.findIndex(({ isRead }) => isRead);
+  const [days, firstDay] = [all.slice(unread), row.firstDay + unread];
+  if ((days.length - 1) * dayMs <= 1000 * windowSeconds) return undefined;
   const peaks = days.map(({ isRead, isSkipped, peakBytes }) =>
     isRead && !isSkipped ? (peakBytes ?? 0) : Number.NaN,
   );
@@ -30,14 +37,14 @@ export function dayChart(summary: WorkloadSummary): DayChart | undefined {
   const line = bars
     .map((bar, i) => (bar === fills.empty && days[Math.floor(i * daysPerBar)]?.isSkipped ? skippedMark : bar))
     .join('');
-  const [first, high] = [dayText(row.firstDay), highDay === undefined ? '' : dayText(highDay)];
-  const place = Math.floor(((highDay ?? 0) - row.firstDay) / daysPerBar);
+  const [first, high] = [dayText(firstDay), highDay === undefined ? '' : dayText(highDay)];
+  const place = Math.floor(((highDay ?? 0) - firstDay) / daysPerBar);
   const end = line.length - 'today'.length;
   const start = place > first.length && place + high.length < end ? first.padEnd(place) + high : first;
   return {
     label: `${days.length - 1} days`,
     line,
-    axis: `${start.padEnd(end)}today`,
+    axis: `${start.padEnd(end)}${start.length < end ? 'today' : ''}`,
     legend: [
       ...(line.includes(skippedMark) ? [`${skippedMark} skipped`] : []),
       ...(line.includes(fills.empty) ? [`${fills.empty} no data`] : []),

@@ -182,17 +182,19 @@ function historyLines(
   layout: Layout,
 ): Block {
   const { requestBytes, limitBytes, oomKills, failedRuns } = summary;
-  const amounts = sentences(
-    requestBytes !== undefined && (requestBytes > 0 ? `request ${formatAmount(requestBytes)}` : 'no request'),
+  const request =
+    requestBytes !== undefined && (requestBytes > 0 ? `request ${formatAmount(requestBytes)}` : 'no request');
+  const others = sentences(
     limitBytes !== undefined && `limit ${formatAmount(limitBytes)}`,
     oomKills !== undefined && (oomKills > 0 ? count(oomKills, 'OOM kill') : 'no OOM kills'),
     failedRuns !== undefined && failedRunsText(failedRuns),
-  ).join(', ');
+  );
+  const amounts = sentences(request, ...others).join(', ');
   const { heldCut } = snapshot.plan?.get(workloadKeyText(summary.workload)) ?? {};
   const { lookBack, hourly } = summary;
   const isCut = (advice?.requestBytes ?? Infinity) < (requestBytes ?? 0);
   const hasHigherRun = hourly && lookBack?.runs && lookBack.highDays;
-  const days = isCut || heldCut || hasHigherRun ? dayChart(summary) : undefined;
+  const days = isCut || heldCut || hasHigherRun ? dayChart(summary, snapshot.windowSeconds) : undefined;
   if (days === undefined) {
     const text = hours ? `${sparkline(hours, { leastTop: requestBytes ?? 0 })}  ${amounts}` : amounts;
     return field(spanText(1000 * periodSeconds(snapshot)), text, layout);
@@ -203,10 +205,11 @@ function historyLines(
       ...plainField(days.axis, layout),
       ...field('', amounts, layout),
     ];
+  // The headline of a cut has today's request.
   const higherRun = hasHigherRun && `a run used ${earlierPeakText(lookBack)}`;
   return field(
     days.label,
-    `${days.line}  ${sentences(...days.legend, amounts, higherRun).join(', ')}`,
+    `${days.line}  ${sentences(...days.legend, !isCut && request, ...others, higherRun).join(', ')}`,
     layout,
   );
 }

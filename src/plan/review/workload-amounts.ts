@@ -30,3 +30,8 @@ export function limitToRaiseOf(sized: SizedWorkload): number | undefined {
 function sumIfKnown(parts: readonly (number | undefined)[]): number | undefined {
   return parts.every((part) => part !== undefined) ? parts.reduce((sum, part) => sum + part, 0) : undefined;
 }
+
+/** The highest usage that a lower request covers, in the window and in the weeks before it. */
+export function coveredPeakOf({ hourly, lookBack }: Pick<SizedWorkload, 'hourly' | 'lookBack'>): number {
+  return Math.max(hourly?.peakBytes ?? 0, lookBack?.peakBytes ?? 0);
+}

@@ -4,10 +4,10 @@ import { count } from '../../base/foundation/words.ts';
 import { timesText } from '../../explain/advice/words/wording.ts';
 import { asNote, choiceText } from '../../explain/decisions/decision-text.ts';
 import { otherDaysText, rareEventText } from '../../explain/decisions/rare-peak.ts';
-import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
 import { capOf } from '../../explain/sizing/gate.ts';
 import { growthStep } from '../../explain/sizing/growth-text.ts';
 import { isEnoughForCut, minRunDays } from '../../explain/sizing/hourly-peaks.ts';
+import { coveredDaysText } from '../../explain/sizing/look-back-text.ts';
 import { withMargin } from '../../explain/sizing/margin.ts';
 import { abstentions } from '../../explain/sizing/recommendation.ts';
 import { timeOverText } from '../../explain/sizing/time-over.ts';
@@ -16,7 +16,7 @@ import type { RankedPod } from '../../rank/ranking/ranked-node.ts';
 import { type ClassSubject, classFindings } from './class-findings.ts';
 import type { clusterFindings, Finding, FindingRule, nodeFindings } from './findings.ts';
 import { explainKills } from './kill-findings.ts';
-import { limitToRaiseOf } from './workload-amounts.ts';
+import { coveredPeakOf, limitToRaiseOf } from './workload-amounts.ts';
 import { decisionAbout, type SizedWorkload } from './workload-sizing.ts';
 
 interface WorkloadSubject extends SizedWorkload, Pick<ClassSubject, 'defaultRequestsBytes'> {
@@ -108,20 +108,18 @@ export const workloadFindings = {
   },
   over_requested: {
     title: 'over-requested',
-    find: ({
-      requestBytes = 0,
-      recommendation: { requestBytes: recommended },
-      hourly,
-      lookBack,
-      effect,
-      exception,
-    }) =>
-      recommended !== undefined &&
-      requestBytes > recommended * overRequestedRatio &&
-      -(effect?.changeBytes ?? 0) >= worthwhileBytes && {
-        numbers: `requests ${readableBytes(requestBytes)} and never used more than ${sizeOf(Math.max(hourly?.peakBytes ?? 0, lookBack?.peakBytes ?? 0))}${exceptSkippedDays({ exception })}`,
-        remedy: `request ${formatMebibytes(recommended)}; frees ${readableBytes(-(effect?.changeBytes ?? 0))}`,
-      },
+    find: (subject) => {
+      const { requestBytes = 0, recommendation, effect } = subject;
+      const [recommended, freedBytes] = [recommendation.requestBytes, -(effect?.changeBytes ?? 0)];
+      return (
+        recommended !== undefined &&
+        requestBytes > recommended * overRequestedRatio &&
+        freedBytes >= worthwhileBytes && {
+          numbers: `requests ${readableBytes(requestBytes)} and used at most ${sizeOf(coveredPeakOf(subject))} in ${coveredDaysText(subject)}`,
+          remedy: `request ${formatMebibytes(recommended)}; frees ${readableBytes(freedBytes)}`,
+        }
+      );
+    },
     explainedBy: ['above_cap'],
   },
   differs_by_node: {

@@ -3,12 +3,13 @@ import type { ComponentChildren, JSX } from 'preact';
 import { formatMebibytes } from '../../base/foundation/byte-text.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { killsBeganText } from '../../explain/advice/words/kill-wording.ts';
-import { advisedChange } from '../../explain/sizing/plan-entry.ts';
-import { flaggedCutOf } from '../../plan/review/flagged-cut.ts';
-import { entryOf } from '../../plan/review/plan.ts';
-import type { NodeReview, WorkloadReview } from '../../plan/review/review.ts';
+import { dailyPeaksOf } from '../../explain/sizing/day-row.ts';
+import { skippedPeakText } from '../../explain/sizing/look-back-text.ts';
+import { type NodeReview, nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { MemoryLegend, UsageBar } from '../web/parts/bars.tsx';
+import { DayChart } from '../web/parts/day-chart.tsx';
 import { PeakChart } from '../web/parts/peak-chart.tsx';
+import { advisedRequestOf, drawnCutOf } from './cuts.ts';
 import {
   type FindingList,
   firstChangesTitle,
@@ -35,7 +36,35 @@ export function FirstFindings({
             {workload && <RequestChange workload={workload} report={report} />}
             <Statements statements={statements} />
             {node && <NodeBar node={node} />}
-            {workload && <WorkloadChart workload={workload} evaluatedAtMs={evaluatedAtMs} />}
+            {workload && <WorkloadChart workload={workload} report={report} evaluatedAtMs={evaluatedAtMs} />}
+          </article>
+        ))}
+      </div>
+    </>
+  );
+}
+
+/** The lower requests that have no card among the first findings. */
+export function OtherCuts({
+  first,
+  report,
+  evaluatedAtMs,
+}: Pick<FindingList, 'first'> & {
+  readonly report: Report;
+  readonly evaluatedAtMs: number;
+}): ComponentChildren {
+  const cuts = report.workloads.filter(
+    (one) => drawnCutOf(one, report) !== undefined && !first.some(({ workload }) => workload === one),
+  );
+  if (cuts.length === 0) return null;
+  return (
+    <>
+      <h2>Other lower requests</h2>
+      <div class="cards cards--low">
+        {cuts.map((workload) => (
+          <article key={nameOf(workload)} class="card">
+            <h3>{nameOf(workload)}</h3>
+            <WorkloadChart workload={workload} report={report} evaluatedAtMs={evaluatedAtMs} />
           </article>
         ))}
       </div>
@@ -78,10 +107,7 @@ function RequestChange({
   readonly workload: WorkloadReview;
   readonly report: Report;
 }): ComponentChildren {
-  const entry = entryOf(workload, report);
-  const from = workload.requestBytes;
-  const advised = report.source === 'snapshot' ? workload.recommendation : entry && advisedChange(entry);
-  const to = advised?.requestBytes ?? flaggedCutOf(workload, report)?.requestBytes;
+  const [from, to] = [workload.requestBytes, advisedRequestOf(workload, report)];
   if (from === undefined || to === undefined || from === to) return null;
   return (
     <p class="amount">
@@ -115,13 +141,25 @@ function NodeBar({ node }: { readonly node: NodeReview }): JSX.Element {
   );
 }
 
+/** A lower request is drawn with all the days that it covers, and any other change with the hours of the window. */
 function WorkloadChart({
-  workload: { requestBytes, hourly, hours, heldCut },
+  workload,
+  report,
   evaluatedAtMs,
 }: {
   readonly workload: WorkloadReview;
+  readonly report: Report;
   readonly evaluatedAtMs: number;
 }): JSX.Element {
+  const { requestBytes, hourly, hours, heldCut } = workload;
+  const cutBytes = drawnCutOf(workload, report);
+  if (cutBytes !== undefined)
+    return (
+      <>
+        <DayChart days={dailyPeaksOf(workload)} requestBytes={requestBytes} advisedBytes={cutBytes} />
+        {workload.exception && <p>{skippedPeakText(workload)}</p>}
+      </>
+    );
   if (hours === undefined) return <UsageBar usageBytes={hourly?.peakBytes} requestBytes={requestBytes} />;
   // The last hour is still running.
   const endMs = Math.ceil(evaluatedAtMs / hourMs) * hourMs;

@@ -7,14 +7,12 @@ import { cacheNote } from '../../explain/sizing/page-cache.ts';
 import { busierSentence, ordinaryEntry, statusName } from '../../explain/sizing/plan-entry.ts';
 import type { Finding } from '../../plan/review/findings.ts';
 import { flaggedCutOf } from '../../plan/review/flagged-cut.ts';
-import { heldCutText } from '../../plan/review/open-decisions.ts';
+import { decisionOf } from '../../plan/review/open-decisions.ts';
 import { entryOf } from '../../plan/review/plan.ts';
 import { nameOf, type WorkloadReview } from '../../plan/review/review.ts';
 import { isDanger, isWaste, urgencyOf } from '../../plan/review/workload-findings.ts';
-import { decisionAbout } from '../../plan/review/workload-sizing.ts';
 import { changeGroups, inWindow, ownReasonText } from './change-list.ts';
 import { firstChanges } from './first-changes.ts';
-import { askedWorkloads } from './first-page.ts';
 import type { Report } from './report.ts';
 import { savingAside } from './savings.ts';
 import { remedyText, type Subject, subjectsOf } from './text.ts';
@@ -41,22 +39,18 @@ export const noChangeText = 'No finding calls for a change.';
 /** `--top` shortens only the list of the other subjects. */
 export function findingList(report: Report): FindingList {
   const all = subjectsOf(report, report.matching);
-  const asked = askedWorkloads(report);
   const first = leadingChanges(report).flatMap(({ subject: name, evictions, reason }) => {
     const subject = all.find((candidate) => candidate.name === name);
     const evicted =
       evictions > 0 ? [{ title: 'Evicted', text: `${count(evictions, 'pod')}${inWindow(report)}.` }] : [];
     if (subject === undefined) return [];
-    const statements = [
-      ...evicted,
-      ...statementsOn(subject, report, subject.workload && asked.has(subject.workload)),
-    ];
+    const statements = [...evicted, ...statementsOn(subject, report)];
     const isExplained = subject.findings.some((finding) => isDanger(finding) || isWaste(finding));
     return { ...subject, statements: reason && !isExplained ? [reason, ...statements] : statements };
   });
   const others = subjectsOf(report)
     .filter(
-      ({ name, workload }) => !first.some((one) => one.name === name) && !(workload && asked.has(workload)),
+      ({ name, workload }) => !first.some((one) => one.name === name) && !isSaidByDecision(workload, report),
     )
     .map((subject) => ({
       ...subject,
@@ -68,6 +62,12 @@ export function findingList(report: Report): FindingList {
     .map((subject) => ({ ...subject, statements: statementsOn(subject, report) }))
     .filter(({ statements }) => statements.length > 0);
   return { first, others: sortBy(others, ({ findings }) => sortBy(findings.map(urgencyOf), Number)[0]) };
+}
+
+/** Every kind of decision but an earlier peak is about the workload's own findings, and has their facts and steps. */
+function isSaidByDecision(workload: WorkloadReview | undefined, report: Report): boolean {
+  const decision = workload && decisionOf(workload, report);
+  return decision !== undefined && decision.kind !== 'earlier_peak';
 }
 
 /** These findings say no more than the row of their change. */
@@ -83,11 +83,7 @@ function isNews({ id }: Finding, { workload }: Subject, report: Report): boolean
 
 /** Whether that table has all that is left to say: the flag that frees its memory. */
 function isInSavingTable(workload: WorkloadReview, report: Report): boolean {
-  return (
-    flaggedCutOf(workload, report) !== undefined &&
-    !workload.heldCut &&
-    !entryOf(workload, report)?.busierCluster
-  );
+  return flaggedCutOf(workload, report) !== undefined && !entryOf(workload, report)?.busierCluster;
 }
 
 /** A node has ample room if its pods can use this share of it more before the workload is evicted. */
@@ -126,11 +122,7 @@ function leadingChanges(report: Report): readonly LeadingChange[] {
 }
 
 /** Returns the subject's findings, and then the plan's note, unless a finding says the same. */
-function statementsOn(
-  { findings, workload }: Subject,
-  report: Report,
-  isAsked = false,
-): readonly Statement[] {
+function statementsOn({ findings, workload }: Subject, report: Report): readonly Statement[] {
   const planned = workload && entryOf(workload, report);
   const entry = planned && ordinaryEntry(planned);
   const found = sortBy(findings, urgencyOf).map((finding) => {
@@ -144,13 +136,10 @@ function statementsOn(
   if (cache) found.push({ title: 'Cache', text: cache });
   const busier = busierSentence(entry);
   if (busier) found.push({ title: 'Busier cluster', text: busier });
-  const held = workload && !isAsked && heldCutText(workload);
-  if (held) found.push({ title: 'Earlier peak', text: held });
   if (entry?.note === undefined) return found;
-  const { note, killFix } = entry;
-  const said = (workload?.largeRaise && decisionAbout(workload)?.question.slice(1)) || note;
-  const isSaid = findings.some(
-    ({ id, remedy }) => id === 'leak_trend' || (id === 'oom_killed' && killFix) || remedy.includes(said),
-  );
+  const { note } = entry;
+  const isSaid =
+    isSaidByDecision(workload, report) ||
+    findings.some(({ id, remedy }) => id === 'leak_trend' || remedy.includes(note));
   return isSaid ? found : [...found, { title: statusName(entry), text: `${note.replace(/\.$/, '')}.` }];
 }

@@ -8,8 +8,6 @@ import { type ClusterReview, nameOf, type WorkloadReview } from '../../plan/revi
 import { aboveLimitText, type Totals } from '../../plan/review/totals.ts';
 import { limitToRaiseOf } from '../../plan/review/workload-amounts.ts';
 import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
-import { earlierWeeksRemark } from './earlier-weeks.ts';
-import { fleetTotalText } from './fleet-total.ts';
 import { raiseLimitsText } from './limit-flags.ts';
 import { headlineOf } from './plan-section.ts';
 import { costAside, moneyText, type Price } from './price.ts';
@@ -23,8 +21,6 @@ import { uncheckedNote } from './unchecked.ts';
 import { unsizedJobRemarks } from './unsized-jobs.ts';
 
 interface ReviewHead {
-  /** Only for several clusters. */
-  readonly fleetTotal: string | undefined;
   /** What the plan frees and adds. */
   readonly gain: string;
   /** What is requested now. */
@@ -44,7 +40,6 @@ export function reviewHead(report: Report): ReviewHead {
     trendSection(report),
   ];
   return {
-    fleetTotal: fleetTotalText(report),
     gain: headlineOf(report),
     state: sentences(
       requestedText(totals, price),
@@ -84,7 +79,6 @@ export function reviewNotes(report: Report): readonly string[] {
   return sentences(
     raiseLimitsText(report),
     ...limitNotes(report),
-    earlierWeeksRemark(report),
     ...unsizedJobRemarks(report),
     uncheckedNote(report, matching),
     workloads.length < matching.length &&

@@ -1,18 +1,22 @@
 /** `--output html`: one file without scripts that needs no network, drawn with the page's own components and styles. */
 
+import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import { printableLine } from '../../base/foundation/text.ts';
 import { count } from '../../base/foundation/words.ts';
+import { decisionsOf } from '../../plan/review/open-decisions.ts';
+import { nameOf } from '../../plan/review/review.ts';
 import type { TextColumn } from '../answers/text-column.ts';
+import { Command } from '../web/parts/command.tsx';
 import { TotalFigures } from '../web/parts/figure.tsx';
 import { Pools } from '../web/parts/pools.tsx';
 import { Savings } from '../web/parts/savings.tsx';
 import { type Column, Table } from '../web/parts/table.tsx';
 import { Teams } from '../web/parts/teams.tsx';
 import styles from '../web/styles/report.css?inline';
-import { FirstFindings, OtherFindings } from './finding-cards.tsx';
+import { FirstFindings, OtherCuts, OtherFindings } from './finding-cards.tsx';
 import { findingList } from './finding-list.ts';
-import { decisionSection, riskSection, savingsTitle } from './first-page.ts';
+import { answersTitle, firstPage, namingText, savingsTitle } from './first-page.ts';
 import { groupTable } from './group-totals.ts';
 import { reviewHead, reviewNotes } from './head.ts';
 import { periodText, reviewTitle } from './heading.ts';
@@ -41,7 +45,10 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
     workloads.length < matching.length
       ? `${workloads.length} of ${count(matching.length, 'workload')}`
       : 'All workloads';
-  const { fleetTotal, gain, state, gaps, sections } = reviewHead(review);
+  const { state, gaps, sections } = reviewHead(review);
+  const { verdict, savings, caveats, sections: firstSections } = firstPage(review);
+  const clusters = openingCapacity(review);
+  const [only] = clusters.length === 1 ? clusters : [];
   const groups = groupTable(review);
   const { first, others } = findingList(review);
   const plan = plannedTotals(review);
@@ -55,24 +62,34 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
           Incomplete: {gap}
         </p>
       ))}
-      {fleetTotal !== undefined && (
-        <p class="lead">
-          <strong>{fleetTotal}</strong>
+      {verdict !== undefined && <p class="lead">{verdict}</p>}
+      <h2>{savingsTitle}</h2>
+      {savings.map((text) => (
+        <p key={text}>
+          <strong>{text}</strong>
+        </p>
+      ))}
+      <TotalFigures totals={shownTotals(review)} isPlan={plan !== undefined} />
+      {caveats.length > 0 && <p>{caveats.join(' ')}</p>}
+      {firstSections.map((section) => (
+        <SectionCard key={section.title} section={section} />
+      ))}
+      <hr class="page-end" />
+      {clusters.length > 0 && <h2>Pools</h2>}
+      {/* The first page has the summary of a single cluster. */}
+      <Pools clusters={only ? [{ ...only, summary: [], namingCommand: undefined }] : clusters} />
+      {only?.namingCommand && (
+        <p>
+          {namingText} <Command text={only.namingCommand} />
         </p>
       )}
-      <Pools clusters={openingCapacity(review)} />
-      <h2>{savingsTitle}</h2>
-      <p>
-        <strong>{gain}</strong>
-      </p>
-      <TotalFigures totals={shownTotals(review)} isPlan={plan !== undefined} />
       <Savings rows={savingRowsIn(review)} />
-      <SectionCard section={riskSection(review)} />
-      {plan && <SectionCard section={decisionSection(review)} />}
       <FirstFindings first={first} report={review} evaluatedAtMs={evaluatedAtMs} />
+      <Decisions review={review} />
       {groups !== undefined && <Teams title={groups.title} columns={groups.columns} rows={groups.rows} />}
       <details>
-        <summary>Details: other findings, background and each workload</summary>
+        <summary>Details: other changes and findings, background and each workload</summary>
+        <OtherCuts first={first} report={review} evaluatedAtMs={evaluatedAtMs} />
         <OtherFindings others={others} />
         <h2>Background</h2>
         <div class="sections">
@@ -89,6 +106,30 @@ function Page({ review, evaluatedAtMs }: { readonly review: Report; readonly eva
         {notes.length > 0 && <SectionCard section={{ title: 'Notes', lines: notes }} />}
       </details>
     </main>
+  );
+}
+
+function Decisions({ review }: { readonly review: Report }): ComponentChildren {
+  const open = decisionsOf(review);
+  if (open.length === 0) return null;
+  return (
+    <>
+      <h2>{answersTitle}</h2>
+      {open.map(({ subject, decision: { question, facts, answers, note } }) => (
+        <article key={nameOf(subject)} class="card">
+          <h3>
+            {nameOf(subject)}: {question}
+          </h3>
+          <p>{facts.join(' ')}</p>
+          {answers.map(({ label, step, risk, copy }) => (
+            <p key={label}>
+              <strong>{label}</strong>: {step} {risk} {copy?.place} {copy && <Command text={copy.text} />}
+            </p>
+          ))}
+          {note && <p>{note}</p>}
+        </article>
+      ))}
+    </>
   );
 }
 

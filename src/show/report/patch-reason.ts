@@ -5,7 +5,7 @@ import { peakText } from '../../base/foundation/peak.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import { countedPods, countedPodsText } from '../../explain/sizing/counted-pods.ts';
 import { exceptSkippedDays } from '../../explain/sizing/exceptions.ts';
-import { coverageText } from '../../explain/sizing/look-back-text.ts';
+import { coverageText, skippedPeakText } from '../../explain/sizing/look-back-text.ts';
 import { fewPodsNote } from '../../explain/sizing/pod-peaks.ts';
 import { overheadOf } from '../../explain/sizing/request-change.ts';
 import type { ReviewPatch } from '../../plan/review/patch-plan.ts';
@@ -27,6 +27,7 @@ export function patchReason(change: ReviewPatch, needs: RolloutNeeds | undefined
       `It peaked at ${peakText({ bytes: hourly.peakBytes, dataHours: hourly.spanHours }, formatMebibytes)}${exceptSkippedDays(change.review)}${oomKills > 0 ? `, and had ${count(oomKills, 'OOM kill')}` : ''}.`,
     fewPods && `${fewPods}.`,
     isCut && coverageText(change.review),
+    skippedPeakText(change.review),
     isCut &&
       `This frees ${readableBytes(Math.max(0, -change.patchedChangeBytes))} in ${countedPodsText(change.review)}.`,
     !isCut && hasRoom && `The pool has room for its ${pods === 1 ? 'pod' : `${pods} pods`}.`,

@@ -1,6 +1,7 @@
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count, enumerate, sentences } from '../../base/foundation/words.ts';
 import { isIdleAllDay, totaledBytes } from '../../explain/sizing/counted-pods.ts';
+import { coveredDays, monthlyCaveat } from '../../explain/sizing/look-back-text.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import {
   allWorkloads,
@@ -21,8 +22,9 @@ import { rowOf } from '../../plan/review/plan-rows.ts';
 import { type PlanAmounts, planTotalsOf } from '../../plan/review/plan-totals.ts';
 import type { WorkloadReview } from '../../plan/review/review.ts';
 import { nameOf } from '../../plan/review/review.ts';
+import { coveredText } from './earlier-weeks.ts';
 import { type PatchSection, patchFile } from './patch-file.ts';
-import { confidenceNotes, notesOf, riskNotes } from './patch-notes.ts';
+import { confidenceNotes, notesOf, revisionNotes, riskNotes } from './patch-notes.ts';
 import { withheldNotes } from './patch-omissions.ts';
 
 type OtherClusters = Omit<Fleet, 'chosen'>;
@@ -51,7 +53,12 @@ export function patchSections(
   const set = planPatchSet(plan.chosen);
   const { accepted, doubted, impossible, tooLarge } = set;
   const changed = [...new Set(accepted.flatMap(plan.togetherWith))];
-  const notes = [...fleetNotes(plan), ...withheldNotes(plan.chosen, set)];
+  const lowered = changed.flatMap(({ review, changeBytes }) => (changeBytes < 0 ? review : []));
+  const notes = sentences(
+    ...fleetNotes(plan),
+    lowered.some((one) => monthlyCaveat(coveredDays(one))) && coveredText(lowered),
+    ...withheldNotes(plan.chosen, set),
+  );
   const isWithheld =
     doubted.length +
       impossible.length +
@@ -100,6 +107,7 @@ function sectionOf(change: ReviewPatch, namesakes: readonly WorkloadReview[], pl
     ...notesOf(withCluster(one, plan), decisionIn(plan, one.review)?.needs),
     ...reachNotes(one),
     ...confidenceNotes(one),
+    ...revisionNotes(one),
     ...riskNotes(one),
   ]);
   const sharers = together.map(({ review }) => review);

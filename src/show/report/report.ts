@@ -5,6 +5,7 @@ import type { OwnerKills } from '../../explain/incidents/owner-kills.ts';
 import type { ScopedReview } from '../../plan/review/choice.ts';
 import type { ClusterCapacity } from '../../rank/cluster/pools/pool-figures.ts';
 import { capacityRows } from '../answers/pools/pool-rows.ts';
+import type { SummaryFacts } from '../answers/pools/pool-summary.ts';
 import type { Clusters } from '../answers/pools/pools.ts';
 import { monthlyText, type Price } from './price.ts';
 import type { TradeOff } from './trade-off.ts';
@@ -29,9 +30,12 @@ export interface Report extends ScopedReview {
 
 /** Returns the pools that a report starts with. A filtered review has none, because it starts with its workloads. */
 export function openingCapacity(report: Report): Clusters {
-  const { filters, capacity = [], windowSeconds = 0, price, unchecked } = report;
-  const priceText = price && ((bytes: number): string => monthlyText(bytes, price));
-  return filters === undefined ? capacityRows(capacity, windowSeconds, { priceText, unchecked }) : [];
+  const { filters, capacity = [], windowSeconds = 0 } = report;
+  return filters === undefined ? capacityRows(capacity, windowSeconds, summaryFacts(report)) : [];
+}
+
+export function summaryFacts({ price, unchecked }: Report): SummaryFacts {
+  return { priceText: price && ((bytes) => monthlyText(bytes, price)), unchecked };
 }
 
 /** Clusters with the same note share it. */

@@ -16,20 +16,26 @@ const freedByPlans = new WeakMap<Report, number>();
 const devicePools = ({ capacity = [] }: Report): readonly PoolCapacity[] =>
   capacity.flatMap(({ pools }) => pools.filter(({ fillsFirst }) => fillsFirst === 'devices'));
 
-const deviceNodes = new WeakMap<Report, ReadonlySet<string>>();
+/** A fixed pool costs the same until one of its nodes can be removed. */
+const hasFixedCost = (pool: PoolCapacity): boolean =>
+  !pool.isAutoscaled && !knownRemoval(pool)?.afterPlan.length;
+
+const unpricedNodes = new WeakMap<Report, ReadonlySet<string>>();
 
 /**
- * Leaves out jobs, which hold their memory only for a part of the month. It also leaves out the workloads that run only in pools
- * where devices such as GPUs run out first, because their memory requests don't change the number of nodes.
+ * Leaves out jobs, which hold their memory only for a part of the month. It also leaves out the workloads whose memory requests
+ * don't change the number of nodes, because their pools have a fixed cost, or run out of devices such as GPUs first.
  */
 export function pricedWorkloads(
   report: Report,
   workloads = report.matching ?? report.workloads,
 ): readonly WorkloadReview[] {
-  const nodes = deviceNodes.getOrInsertComputed(report, () => {
+  const nodes = unpricedNodes.getOrInsertComputed(report, () => {
     const keys = (report.capacity ?? []).flatMap(({ cluster, pools }) =>
-      pools.flatMap(({ fillsFirst, nodeNames = [] }) =>
-        fillsFirst === 'devices' ? nodeNames.map((name) => joinKey(cluster, name)) : [],
+      pools.flatMap((pool) =>
+        pool.fillsFirst === 'devices' || hasFixedCost(pool)
+          ? (pool.nodeNames ?? []).map((name) => joinKey(cluster, name))
+          : [],
       ),
     );
     return new Set(keys);
@@ -93,5 +99,8 @@ export function bindingText(report: Report): string | undefined {
     freedByPlan(report) > bindingMemoryBytes
       ? ` until ${totalText(bindingMemoryBytes)} is freed, then CPU does`
       : '';
-  return `${shares}: memory fills the nodes${until}.`;
+  const pools = report.capacity?.flatMap((cluster) => cluster.pools) ?? [];
+  const bill =
+    pools.length > 0 && pools.every(hasFixedCost) ? ', but the bill changes only if one is removed' : '';
+  return `${shares}: memory fills the nodes${until}${bill}.`;
 }

@@ -153,8 +153,9 @@ function mostFirst(all: readonly Counted[]): readonly Counted[] {
 
 const maxNames = 2;
 
-/** @param lead starts the title, and the period ends it. */
-export function windowSection(report: Report, lead = 'What went wrong in'): Section {
+/** @param isFirstPage is true if the section is read without the findings. */
+export function windowSection(report: Report, { isFirstPage = false } = {}): Section {
+  const lead = isFirstPage ? 'What is at risk, judging by' : 'What went wrong in';
   const { seconds, evictions, oomKills, nodesAtThreshold } = windowEventsOf(report);
   const amount = (tally: Tally, unknown: string): string =>
     tallyText(tally, { unknown, none: 'none', atLeast: 'at least' });
@@ -170,7 +171,7 @@ export function windowSection(report: Report, lead = 'What went wrong in'): Sect
   const isAnyNodeKnown = ownNodes(report).some(({ days }) => days !== undefined);
   // The findings already name the killed workloads of the review, so this section names only the others.
   const listed = new Set((report.matching ?? report.workloads).map(nameOf));
-  const finished = oomKills.workloads.filter(({ name }) => !listed.has(name));
+  const finished = oomKills.workloads.filter(({ name }) => isFirstPage || !listed.has(name));
   const word = finished.length < oomKills.workloads.length ? 'including' : 'namely';
   const killedText = oomKills.count
     ? `, in ${count(oomKills.workloads.length, 'workload')}${named(word, finished)}`

@@ -34,7 +34,7 @@ function reportOf(eu: PoolCapacity, us: PoolCapacity): Report {
 
 it("adds up the clusters' nodes, and has no second total by team", () => {
   const report = reportOf(poolOf(1, 1), poolOf(0, 2));
-  expect(reviewHead(report).fleetTotal).toBe(
+  expect(fleetTotalText(report)).toBe(
     'The 2 clusters have 8 nodes. You can remove 1 now, and up to 3 after the changes. That saves 24 GiB, or $96.00 a month.',
   );
   expect(groupTable(report)?.columns.at(-1)?.title).toBe('A month');
@@ -43,20 +43,20 @@ it("adds up the clusters' nodes, and has no second total by team", () => {
 it("has the conditions of a cluster's offer in the total", () => {
   const { removal, ...pool } = poolOf(1, 1);
   const guessed = { ...pool, removal: removal && { ...removal, conditions: ['pools' as const] } };
-  expect(reviewHead(reportOf(poolOf(1, 1), guessed)).fleetTotal).toContain(
+  expect(fleetTotalText(reportOf(poolOf(1, 1), guessed))).toContain(
     'You can remove 2 now, if equal nodes are one pool.',
   );
 });
 
 it('says so if the later offer needs separate manifests', () => {
   const totalOf = (pool: PoolCapacity) =>
-    reviewHead(reportOf(poolOf(1, 1), { ...pool, needsOwnManifests: true })).fleetTotal;
+    fleetTotalText(reportOf(poolOf(1, 1), { ...pool, needsOwnManifests: true }));
   expect(totalOf(poolOf(0, 2))).toContain('1 now, and up to 3 after changes that need separate manifests');
   expect(totalOf(poolOf(1, 1))).toContain('You can remove 2 now.');
 });
 
 it('does not say that no node can be removed if an autoscaler decides that', () => {
-  const totalOf = (pool: PoolCapacity) => reviewHead(reportOf(poolOf(0, 0), pool)).fleetTotal;
+  const totalOf = (pool: PoolCapacity) => fleetTotalText(reportOf(poolOf(0, 0), pool));
   expect(totalOf(poolOf(0, 0))).toBe('The 2 clusters have 8 nodes. None can be removed.');
   expect(totalOf(poolOf(0, 0, true))).toBe('The 2 clusters have 8 nodes.');
 });

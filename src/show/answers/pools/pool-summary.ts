@@ -33,11 +33,27 @@ const joinClauses = (clauses: readonly string[]): string =>
     .map((clause, i) => (i > 0 && i === clauses.length - 1 ? `and ${clause}` : clause))
     .join(clauses.length > 2 ? '; ' : ', ');
 
+export interface SummaryParts {
+  readonly verdict: string;
+  /** How many nodes can be removed, or why that is unknown. */
+  readonly removal: readonly string[];
+  readonly problems: string | undefined;
+}
+
 export function capacitySummary(
   cluster: ClusterCapacity,
   windowSeconds: number,
-  { priceText, unchecked }: SummaryFacts,
+  facts: SummaryFacts,
 ): readonly string[] {
+  const { verdict, removal, problems } = summaryParts(cluster, windowSeconds, facts);
+  return sentences(verdict, ...removal, problems);
+}
+
+export function summaryParts(
+  cluster: ClusterCapacity,
+  windowSeconds: number,
+  { priceText, unchecked }: SummaryFacts,
+): SummaryParts {
   const { fullNodes = [], waitingPods = [], pools, evictions } = cluster;
   const filledByPods = fullNodes.filter(({ isFilledBySystem }) => !isFilledBySystem);
   const short = pools.filter((pool) => needsMoreNodes(pool, filledByPods));
@@ -60,11 +76,11 @@ export function capacitySummary(
   const unexplained = waitingText(waitingPods, 'unknown');
   const waiting = unexplained ? ` ${unexplained}, and kubectl describe pod says why.` : '';
   const lacksKills = isUnchecked(unchecked, 'oom_kills', cluster.cluster);
-  return sentences(
-    verdictText(cluster, short, joinClauses(signs), lacksKills) + evicted + start + waiting,
-    ...removalLines(cluster, offerText(cluster, short.length > 0, priceText)),
-    problems.length > 0 && problems.join(' '),
-  );
+  return {
+    verdict: verdictText(cluster, short, joinClauses(signs), lacksKills) + evicted + start + waiting,
+    removal: sentences(...removalLines(cluster, offerText(cluster, short.length > 0, priceText))),
+    problems: problems.length > 0 ? problems.join(' ') : undefined,
+  };
 }
 
 /** Describes the problems other than a shortage of memory in a whole pool. */

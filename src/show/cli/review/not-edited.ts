@@ -2,17 +2,18 @@
 
 import { sortBy } from '../../../base/foundation/sort.ts';
 import { count, enumerate, sentences } from '../../../base/foundation/words.ts';
-import { busierSentence } from '../../../explain/sizing/plan-entry.ts';
+import { busierSentence, noteSentence } from '../../../explain/sizing/plan-entry.ts';
 import { memoryList } from '../../../explain/sizing/workload-patch.ts';
 import { percent } from '../../../plan/review/findings.ts';
 import type { FleetPlan } from '../../../plan/review/fleet-plan.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
+import { placeNote } from '../../../plan/review/plan-notes.ts';
 import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
 import type { Pod } from '../../../rank/cluster/pods/pod.ts';
 import type { OtherResource } from '../../../sources/pods/other-resources.ts';
 import type { Section } from '../../report/report.ts';
 import { changeText, sidecarNote } from './change-text.ts';
-import type { Proposal } from './proposals.ts';
+import type { FlaggedEdit, Proposal } from './proposals.ts';
 
 interface Remainder {
   readonly proposals: readonly Proposal[];
@@ -68,6 +69,17 @@ export function notEditedGroups({ proposals, failures, otherResources }: Remaind
 }
 
 const maxUnreadFiles = 3;
+
+/** Names the new amounts, and the files that the flag would edit. */
+export function flaggedNote({ flag, change, outcome }: FlaggedEdit, { chosen }: FleetPlan): string {
+  const amounts = enumerate(outcome.wanted.changes.map(changeText), Infinity);
+  const step =
+    outcome.files.length > 0
+      ? `With ${flag}, evictrank changes ${amounts} in ${enumerate(outcome.files, Infinity)}.`
+      : `Change ${amounts}. ${noteSentence(placeNote(change.review, change) ?? 'set this by hand')}`;
+  const busier = busierSentence(entryOf(change.review, chosen));
+  return sentences(`${nameOf(change.review)}: its request equals its limit.`, step, busier).join(' ');
+}
 
 /** No repository has what a provider manages. */
 export function isAddOn({ reach }: WorkloadReview): boolean {

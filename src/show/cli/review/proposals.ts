@@ -20,8 +20,10 @@ import {
   planFleet,
 } from '../../../plan/review/fleet-plan.ts';
 import { needOf } from '../../../plan/review/namesakes.ts';
+import type { Offer } from '../../../plan/review/offers.ts';
 import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
+import { planOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import type { ReviewFacts } from '../../../plan/review/workload-sizing.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
@@ -35,11 +37,18 @@ export interface Proposal extends Outcome {
   readonly busierCluster?: Namesake | undefined;
 }
 
+/** A cut that no patch reaches, and that is only edited with a flag, because its request equals its limit. */
+export interface FlaggedEdit extends Offer {
+  /** What the same command would do with the flag. */
+  readonly outcome: Outcome;
+}
+
 interface Proposed extends Omit<EditedRepository, 'outcomes'> {
   readonly plan: FleetPlan;
   readonly proposals: readonly Proposal[];
   /** For each workload whose lower limit awaits a decision: why that limit is too low for a heap that the repository sets. */
   readonly heaps: ReadonlyMap<WorkloadReview, string>;
+  readonly flagged: readonly FlaggedEdit[];
 }
 
 export interface ProposalRequest {
@@ -109,18 +118,34 @@ export async function propose(request: ProposalRequest, programs: Programs): Pro
     const busierCluster = outcome.status === 'left' ? busierClusterIn(plan, change) : undefined;
     return [{ ...outcome, change, together: plan.togetherWith(change), busierCluster }];
   });
-  return { ...rest, plan, proposals, heaps };
+  const offers = offersElsewhere(fleet);
+  const tried = all.map((one) => running(one, offers.get(one)?.change));
+  const flagged = (await editRepository(opened, tried, tools)).outcomes.flatMap((outcome) => {
+    const review = reviewOf(outcome.wanted);
+    const offer = review && offers.get(review);
+    return offer ? { ...offer, outcome } : [];
+  });
+  return { ...rest, plan, proposals, heaps, flagged };
+}
+
+/** An operator's resource may be in the repository. What an autoscaler or a provider sets is not. */
+function isEditable({ patch, review: { reach } }: ReviewPatch): boolean {
+  return patch !== undefined || (reach.setter?.kind ?? 'operator') === 'operator';
+}
+
+function offersElsewhere({ chosen }: Fleet): ReadonlyMap<WorkloadReview, Offer> {
+  return new Map(
+    chosen.workloads.flatMap((one) => {
+      const { entry, change, offer } = planOf(chosen).get(one) ?? {};
+      const isHeld = entry?.status === 'set_elsewhere' && change === undefined;
+      return isHeld && offer && isEditable(offer.change) ? [[one, offer] as const] : [];
+    }),
+  );
 }
 
 /** The changes to make in the repository. One that several clusters make together is listed once. */
 function editsOf(plan: FleetPlan): ReadonlyMap<WorkloadReview, ReviewPatch> {
-  // An operator's resource may be in the repository. What an autoscaler or a provider sets is not.
-  const editable = new Set(
-    planPatchSet(plan.chosen).accepted.filter(
-      ({ patch, review: { reach } }) =>
-        patch !== undefined || (reach.setter?.kind ?? 'operator') === 'operator',
-    ),
-  );
+  const editable = new Set(planPatchSet(plan.chosen).accepted.filter(isEditable));
   const first = [...editable].filter(
     (one) => plan.togetherWith(one).find((other) => editable.has(other)) === one,
   );

@@ -6,7 +6,7 @@ import { count, enumerate, sentences, windowName } from '../../../base/foundatio
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
 import { countedPods, isIdleAllDay, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { exceptSkippedDays } from '../../../explain/sizing/exceptions.ts';
-import { coverageText, decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
+import { decidingPeakText, skippedPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { ordinaryEntry, type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
 import {
@@ -19,14 +19,15 @@ import {
   nameInFleet,
 } from '../../../plan/review/fleet-plan.ts';
 import { keptLimitText } from '../../../plan/review/kill-findings.ts';
-import { heldCutText } from '../../../plan/review/open-decisions.ts';
-import type { ReviewPatch } from '../../../plan/review/patch-plan.ts';
+import { decisionsOf } from '../../../plan/review/open-decisions.ts';
+import { limitChangeOf, type ReviewPatch } from '../../../plan/review/patch-plan.ts';
 import { planOf } from '../../../plan/review/plan.ts';
 import { restartNotes } from '../../../plan/review/plan-notes.ts';
 import { rowOf, withEdit } from '../../../plan/review/plan-rows.ts';
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
-import { savingRowsOf } from '../../../plan/review/saving-table.ts';
+import { savingRowsOf, savingTable } from '../../../plan/review/saving-table.ts';
+import { coveredPeakOf } from '../../../plan/review/workload-amounts.ts';
 import type { NewAmount, PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import { onlyKernelKills } from '../../../rank/ranking/memory-eviction.ts';
@@ -39,9 +40,9 @@ import { uncheckedNote } from '../../report/unchecked.ts';
 import { workloadOf } from '../../report/window-events.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
 import { sidecarNote } from './change-text.ts';
+import { dayBars, dayLegend, daysTitle } from './day-bars.ts';
 import type { SettingProposal } from './environment-text.ts';
 import type { Proposal } from './proposals.ts';
-import { savingBlocks } from './text.ts';
 
 interface PullRequest {
   readonly snapshot: Pick<Snapshot, 'evaluatedAtMs' | 'windowSeconds' | 'nodes'>;
@@ -104,30 +105,32 @@ export function pullRequestText(request: PullRequest): string {
   const isReady = (changes: readonly ReviewPatch[]): boolean =>
     changes.every(({ review }) => decisionIn(plan, review)?.entry?.status === 'ready');
   const changes = sortBy(rows, (together) => Number(isReady(together))).flat();
-  const rest = [...leftOverBlocks(request), list(questionsIn(plan))].filter(Boolean);
+  const planRows = editedRows(request);
+  const held = savingTable(savingRowsOf(planRows))?.title.concat('.') ?? '';
+  const rest = [...leftOverBlocks(request), list(questionsIn(plan)), held].filter(Boolean);
+  const lowered = changes.filter(isCut).map(({ review }) => review);
   const time = new Date(snapshot.evaluatedAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const measured =
     clusters.length > 0 ? `, measured in ${escapeMarkdown(enumerate(clusters, Infinity))}` : '';
-  const planRows = editedRows(request);
   const blocks = [
     ...benefitOf(edited, planRows, snapshot.nodes),
     markdownTable(
       columnsFor(request, clusters.length > 0).filter(({ text }) => changes.some(text)),
       changes,
     ).join('\n'),
+    dayLegend(lowered) ?? '',
     list([...rolloutRemarks(plan.chosen), ...comparedNotes(plan)]),
     sentences(
       `Based on the ${windowName(plan.chosen.dataSeconds ?? snapshot.windowSeconds)} window until ${time} UTC${measured}.`,
-      coveredText(changes.filter(isCut).map(({ review }) => review)),
+      coveredText(lowered),
       proofText(edited),
       request.evictions === undefined && 'Evictions are unknown.',
     ).join(' '),
     escapeMarkdown(uncheckedNote(plan.chosen) ?? ''),
-    ...savingBlocks(savingRowsOf(planRows)).map((lines) => lines.join('\n')),
     ...(clusters.length > 1 ? ['## Edited files', filesTable(request)] : []),
+    ...workloads.flatMap((proposals) => sectionsOf(proposals, request)),
     ...sentences(rest.length > 0 && '## Not in this pull request'),
     ...rest,
-    ...workloads.flatMap((proposals) => sectionsOf(proposals, request)),
   ];
   return joined(blocks);
 }
@@ -159,11 +162,13 @@ function proofText(edited: readonly Proposal[]): string | undefined {
 
 const maxQuestions = 5;
 
+/** The other kinds of decision are about a shortage, so the table or the changes that are left over have them. */
 function questionsIn({ chosen }: FleetPlan): readonly string[] {
-  const held = chosen.workloads.filter(({ heldCut }) => heldCut);
-  const largest = sortBy(held, ({ heldCut }) => heldCut?.freedBytes, { isDescending: true });
+  const held = decisionsOf(chosen).filter(({ decision }) => decision.kind === 'earlier_peak');
   return sentences(
-    ...largest.slice(0, maxQuestions).map((one) => `${nameOf(one)}: ${heldCutText(one)}`),
+    ...held
+      .slice(0, maxQuestions)
+      .map(({ subject, decision }) => `${nameOf(subject)}: ${decision.facts.join(' ')} ${decision.question}`),
     held.length > maxQuestions && `An earlier peak holds ${held.length - maxQuestions} more back.`,
   );
 }
@@ -270,12 +275,10 @@ function columnsFor({ plan, edited }: PullRequest, hasClusters: boolean): readon
     { title: 'Workload', text: ({ review }) => nameInFleet(review) },
     ...(hasClusters ? [cluster] : []),
     { title: 'Request', align: 'right', text: amountsOf },
-    {
-      title: 'Peak',
-      align: 'right',
-      text: ({ review }) =>
-        review.hourly ? `${formatMebibytes(review.hourly.peakBytes)}${exceptSkippedDays(review)}` : '?',
-    },
+    { title: 'Limit', align: 'right', text: limitText },
+    { title: 'Peak', align: 'right', text: peakText },
+    { title: daysTitle, text: (one) => dayBars(one.review, isCut(one) ? one.newRequestBytes : undefined) },
+    { title: 'Skipped peak', text: ({ review }) => skippedPeakText(review) ?? '' },
     { title: 'Pods', align: 'right', text: ({ review }) => String(countedPods(review)) },
     {
       title: 'Status',
@@ -304,6 +307,30 @@ function columnsFor({ plan, edited }: PullRequest, hasClusters: boolean): readon
   ];
 }
 
+/** A cut covers the earlier weeks too, and a raise only the window. */
+function peakText(change: ReviewPatch): string {
+  const { review } = change;
+  const earlier = isCut(change) ? decidingPeakText(review, review.recommendation) : undefined;
+  if (earlier !== undefined || review.hourly === undefined) return earlier ?? '?';
+  const bytes = isCut(change) ? coveredPeakOf(review) : review.hourly.peakBytes;
+  return `${formatMebibytes(bytes)}${exceptSkippedDays(review)}`;
+}
+
+const changesLimit = ({ own }: ReviewPatch): boolean => own.some((part) => limitChangeOf(part) !== 0);
+
+/** Whether a request that equaled its limit is lower than that limit after the edit. */
+const leavesLimit = ({ own }: ReviewPatch): boolean =>
+  own.some(
+    ({ requestBytes, limitBytes, recommendedRequestBytes = Infinity, recommendedLimitBytes = limitBytes }) =>
+      requestBytes === limitBytes && recommendedRequestBytes < (recommendedLimitBytes ?? 0),
+  );
+
+/** The notes below the table have the amounts of a limit that changes. */
+function limitText(change: ReviewPatch): string {
+  if (changesLimit(change)) return 'changes';
+  return leavesLimit(change) ? 'stays' : '';
+}
+
 /** The title and the first paragraph. */
 function benefitOf(
   proposals: readonly Proposal[],
@@ -329,12 +356,21 @@ function benefitOf(
     freedBytes > 0 && `free ${readableBytes(freedBytes)}`,
   );
   const title = `${verb} the memory of ${workloadsIn(edited)}${sums.length > 0 ? `: ${sums.join(', ')}` : ''}`;
+  const limited = edited.filter(({ change }) => changesLimit(change));
+  const unequal = edited.filter(({ change }) => leavesLimit(change));
+  const changes = sentences(
+    lowered.length > 0 && `lowers the memory request of ${workloadsIn(lowered)}`,
+    raised.length > 0 &&
+      `raises ${lowered.length > 0 ? 'that' : 'the memory request'} of ${workloadsIn(raised)}`,
+    limited.length > 0 ? `changes the limit of ${workloadsIn(limited)}` : 'changes no limit',
+  );
   const effects = sentences(
+    `This pull request ${enumerate(changes)}.`,
+    unequal.length > 0 && `In ${workloadsIn(unequal)}, the request no longer equals the limit, which stays.`,
     covered.length > 0 && `The new requests cover the peak of ${workloadsIn(covered)}${skipped}.`,
     covered.length > 0 &&
       !onlyKernelKills(nodes) &&
       'The kubelet evicts pods that exceed their request first.',
-    lowered.length > 0 && `Other pods can use what ${workloadsIn(lowered)} requested and did not need.`,
   );
   return [`# ${title}`, effects.join(' ')];
 }
@@ -371,12 +407,5 @@ function evidenceOf(change: ReviewPatch, { evictions, plan }: PullRequest): read
     evicted !== undefined && evicted.length > 0 && `${count(evicted.length, 'eviction')} for memory`,
     oomKills === undefined ? 'OOM kills are unknown' : oomKills > 0 && count(oomKills, 'OOM kill'),
   );
-  return sentences(
-    cutOffText(review),
-    isCut(change) &&
-      !review.heldCut &&
-      decidingPeakText(review, review.recommendation) &&
-      coverageText(review),
-    events.length > 0 && `In the window: ${events.join('; ')}.`,
-  );
+  return sentences(cutOffText(review), events.length > 0 && `In the window: ${events.join('; ')}.`);
 }

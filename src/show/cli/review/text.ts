@@ -3,14 +3,16 @@
 import { printable } from '../../../base/foundation/text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
+import { skippedPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { decisionsOf } from '../../../plan/review/open-decisions.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
 import { nameOf } from '../../../plan/review/review.ts';
-import { type SavingRow, savingColumns, savingTable } from '../../../plan/review/saving-table.ts';
+import { savingColumns, savingTable } from '../../../plan/review/saving-table.ts';
 import { poolTable, tableNotes } from '../../answers/pools/pool-table.ts';
 import { summaryLines } from '../../answers/pools/pool-wording.ts';
 import { inWindow, isQuietAddOn } from '../../report/change-list.ts';
+import { drawnCutOf } from '../../report/cuts.ts';
 import {
   findingList,
   firstChangesTitle,
@@ -19,7 +21,7 @@ import {
   otherFindingsTitle,
   saidByRow,
 } from '../../report/finding-list.ts';
-import { decisionSection, riskSection, savingsTitle } from '../../report/first-page.ts';
+import { answersTitle, firstPage, namingText, savingsTitle } from '../../report/first-page.ts';
 import { groupTable } from '../../report/group-totals.ts';
 import { reviewHead, reviewNotes, trendSection } from '../../report/head.ts';
 import { periodText, reviewTitle } from '../../report/heading.ts';
@@ -30,9 +32,10 @@ import { savingRowsIn, shownRow } from '../../report/scope.ts';
 import { columnsOf, foundIn, remedyText } from '../../report/text.ts';
 import { windowSection } from '../../report/window-events.ts';
 import { type Block, screenText, titled, withDetails } from '../terminal/screen.ts';
-import { bullets, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
+import { bullets, type Column, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { answerLines } from '../views/decision.ts';
+import { dayBars, dayLegend, daysTitle } from './day-bars.ts';
 import { poolDetails } from './pools.ts';
 import { listsAllChanges, reviewBlocks } from './screen.ts';
 
@@ -140,7 +143,9 @@ const codeLine = (command: string): string => `    ${printable(command)}`;
 
 /** Writes the review for a ticket, a merge request or a chat. */
 export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
-  const { fleetTotal, gain, state, gaps, sections } = reviewHead(report);
+  const { state, gaps, sections } = reviewHead(report);
+  const page = firstPage(report);
+  const savings = savingTable(savingRowsIn(report));
   const groups = groupTable(report);
   const clusters = openingCapacity(report);
   const pools = poolTable(clusters);
@@ -158,35 +163,44 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   const omitted = report.workloads.some(({ oomKills }) => oomKills)
     ? detailColumns
     : [...detailColumns, 'OOM kills'];
-  const columns = columnsOf(report).filter(({ title }) => !isShort || !omitted.includes(title));
   const listed = report.workloads.filter(
     (one) => !isShort || entryOf(one, report) || one.oomKills || shownRow(one, report).held,
   );
+  const cuts = listed.filter((one) => drawnCutOf(one, report) !== undefined);
+  const days: Column<WorkloadReview> = {
+    title: daysTitle,
+    text: (one) => dayBars(one, drawnCutOf(one, report)),
+  };
+  const columns = [
+    ...columnsOf(report).filter(({ title }) => !isShort || !omitted.includes(title)),
+    ...(cuts.length > 0 ? [days] : []),
+  ];
   const rest = report.workloads.length - listed.length;
   const unlisted =
     rest > 0 && `Not listed: ${count(rest, 'workload')} without a change. --output csv lists all.`;
   return screenText(
     [`# ${escapeMarkdown(reviewTitle(report))}`],
     [`${periodText(report, evaluatedAtMs)}.`],
-    fleetTotal === undefined ? [] : [`**${escapeMarkdown(fleetTotal)}**`],
-    ...summaryLines(clusters).map(({ text, command }) =>
-      command
-        ? [text, '', codeLine(command)]
-        : [fleetTotal ? escapeMarkdown(text) : `**${escapeMarkdown(text)}**`],
-    ),
+    sentences(page.verdict).map(bold),
     ...gaps.map((gap) => [`> **Incomplete.** ${escapeMarkdown(gap)}`]),
-    headed(savingsTitle, [`**${escapeMarkdown(gain)}**`]),
-    ...savingBlocks(savingRowsIn(report)),
-    ...[riskSection(report), ...(report.source === 'snapshot' ? [] : [decisionSection(report)])].map(section),
+    [`## ${savingsTitle}`],
+    ...page.savings.map((text) => [bold(text)]),
+    sentences(page.caveats.length > 0 && escapeMarkdown(page.caveats.join(' '))),
+    ...page.sections.map(section),
     pools.rows.length === 0 ? [] : headed('Pools', markdownTable(pools.columns, pools.rows)),
     tableNotes(pools).map(escapeMarkdown),
+    ...summaryLines(clusters).map(({ text, command }) =>
+      command ? [namingText, '', codeLine(command)] : sentences(clusters.length > 1 && escapeMarkdown(text)),
+    ),
     items(pools.rows.flatMap(({ name, advice }) => (advice ? `${name}: ${advice}` : []))),
     removalNotes(clusters).map(escapeMarkdown),
     clusters.flatMap(({ drainCommands }) => drainCommands.map(codeLine)),
+    savings ? headed(savings.title, markdownTable(savingColumns, savings.rows)) : [],
     headed(
       firstChangesTitle,
       first.length === 0 ? [noChangeText] : first.flatMap((subject, i) => subjectLines(subject, `${i + 1}.`)),
     ),
+    headed(answersTitle, decisionsOf(report).flatMap(decisionLines).slice(0, -1)),
     groups === undefined ? [] : headed(groups.title, markdownTable(groups.columns, groups.rows)),
     headed(
       otherFindingsTitle,
@@ -194,6 +208,8 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     ),
     ...sections.map(section),
     listed.length === 0 ? [] : headed('Workloads', markdownTable(columns, listed)),
+    sentences(dayLegend(cuts)),
+    items(cuts.flatMap((one) => sentences(skippedPeakText(one)).map((text) => `${nameOf(one)}: ${text}`))),
     headed('Notes', items(sentences(...state, unlisted, ...reviewNotes(report)))),
   );
 }
@@ -201,8 +217,17 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
 /** Markdown about a whole cluster leaves out these columns, and the workloads that can stay as they are. */
 const detailColumns = ['Pods', 'Time over', 'Evicted after', 'Class', 'Confidence'];
 
-/** The table of savings in Markdown, with its title. */
-export function savingBlocks(rows: readonly SavingRow[]): readonly Block[] {
-  const savings = savingTable(rows);
-  return savings ? [[`${savings.title}:`], markdownTable(savingColumns, savings.rows)] : [];
+const bold = (text: string): string => `**${escapeMarkdown(text)}**`;
+
+/** Ends with an empty line. */
+function decisionLines({ subject, decision }: ReturnType<typeof decisionsOf>[number]): readonly string[] {
+  const { question, facts, answers, note } = decision;
+  return [
+    `### ${escapeMarkdown(`${nameOf(subject)}: ${question}`)}`,
+    escapeMarkdown(sentences(...facts, note).join(' ')),
+    ...answers.flatMap(({ label, step, risk, copy }) => [
+      `${bold(label)}: ${escapeMarkdown(sentences(step, risk, copy?.place).join(' '))}`,
+      ...(copy ? [codeLine(copy.text)] : []),
+    ]),
+  ].flatMap((paragraph) => [paragraph, '']);
 }

@@ -37,7 +37,7 @@ import { dataFormats, type OutputOptions, print } from '../terminal/output.ts';
 import { bullets } from '../terminal/table.ts';
 import { layoutOf } from '../terminal/terminal.ts';
 import { settingMistakes, settingProposal } from './environment-text.ts';
-import { isAddOn, leftOverLines, notEditedGroups, podToCopy } from './not-edited.ts';
+import { flaggedNote, isAddOn, leftOverLines, notEditedGroups, podToCopy } from './not-edited.ts';
 import { type Proposal, type ProposalRequest, propose } from './proposals.ts';
 import { isEdited, pullRequestText, summaryOf } from './pull-request.ts';
 
@@ -142,7 +142,7 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
   const programs = new Programs(terminal.environment);
   const settings = await settingsOf(reviewed, context);
   const request = { ...reviewed, ...settings, folder: given.write ?? '.', chartsFolder: given.charts };
-  const { tree, plan, proposals, failures, heaps, advice } = await propose(request, programs);
+  const { tree, plan, proposals, failures, heaps, flagged, advice } = await propose(request, programs);
   const { chosen } = plan;
   const heldNotes = plan.held.map(({ note }) => note);
   const setting = settingProposal(advice);
@@ -167,6 +167,7 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
   const sought = proposals.filter(
     ({ status, change }) => status !== 'absent' || !isSetElsewhere(change.review),
   );
+  const offered = flagged.filter(({ change }) => !heaps.has(change.review));
   const nowMs = snapshot.evaluatedAtMs;
   const pods = proposals.flatMap((one) => podToCopy(one) ?? []);
   const otherResources =
@@ -191,7 +192,10 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
       plan,
       edited,
       evictions,
-      leftOver: leftOverLines(sought, plan),
+      leftOver: [
+        ...leftOverLines(sought, plan),
+        ...offered.flatMap((one) => (one.outcome.files.length > 0 ? flaggedNote(one, plan) : [])),
+      ],
       apart: fleet,
       setting,
       mistakes,
@@ -204,7 +208,10 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
     showsDiff && reason ? `${nameOf(change.review)}: ${reason}` : [],
   );
   const isSetThere = (one: WorkloadReview): boolean =>
-    isSetElsewhere(one) && edited.some(({ together }) => together.some(({ review }) => review === one));
+    isSetElsewhere(one) &&
+    [...edited.flatMap(({ together }) => together), ...offered.map(({ change }) => change)].some(
+      ({ review }) => review === one,
+    );
   context.note(`${given.dryRun ? 'Dry run. ' : ''}${summaryOf(sought)}`);
   context.tellNotes();
   const groups = [
@@ -212,6 +219,7 @@ async function writeEdits(given: WriteOptions, reviewed: Reviewed, context: Comm
     ...notEditedGroups({ proposals: sought, failures, otherResources }),
     { title: 'Kept for another cluster', lines: heldNotes },
     { title: 'Lower the heap first', lines: [...heaps].map(([one, heap]) => `${nameOf(one)}: ${heap}`) },
+    { title: 'Held back by a limit', lines: offered.map((one) => flaggedNote(one, plan)) },
     ...notReadyGroups(
       chosen,
       chosen.workloads.filter((one) => !isSetThere(one) && !heaps.has(one) && !isAddOn(one)),

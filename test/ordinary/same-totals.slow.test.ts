@@ -206,7 +206,7 @@ test("the operator's database is set elsewhere, also in the pull request", async
   });
   const request = await review('desk', '--write', repositoryWith(manifestsOf(desk)));
   expect(read.inPullRequest(request)).toEqual(amounts);
-  expect(read.tableIn(read.wordsOf(request))).toEqual(table);
+  expect(request).toContain('A further saving of up to 5 GiB is held back.');
 });
 
 describe.each(['prod', 'staging'] as const)('the cluster %s of the fleet', (cluster) => {

@@ -223,11 +223,12 @@ describe.each(Object.entries(views))('%s', (_name, write) => {
 });
 
 test.each(Object.entries(reports))(
-  '%s names each workload in the table, and only the first changes and open decisions again',
+  '%s names each workload in the table, and only the first changes, risks and open decisions again',
   (_name, write) => {
-    const text = write(crowded);
+    // The answers name a workload in each text to copy.
+    const text = write(crowded).replace(/The decisions and their answers.*?(?=\n## |<\/article><(?!article))/s, '');
     const timesOf = (name: string) => text.match(new RegExp(`/${name}\\b`, 'g'))?.length;
-    expect(['low1', 'high1', 'pinned', 'high6', 'leaking'].map(timesOf)).toEqual([1, 1, 1, 2, 2]);
+    expect(['low1', 'high1', 'pinned', 'high6', 'leaking'].map(timesOf)).toEqual([1, 1, 1, 2, 3]);
   },
 );
 

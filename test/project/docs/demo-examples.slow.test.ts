@@ -9,6 +9,7 @@ import { buildShownCluster } from '../../../demo/shown-cluster.ts';
 import { projectFiles } from '../../../scripts/project-files.ts';
 import { repositoryWith } from '../../plan/repository/sample-repository.ts';
 import { startSession } from '../../show/cli/session.ts';
+import { startBrowser } from '../../show/web/browser.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';
 import { startServiceAt } from '../../support/service.ts';
@@ -145,4 +146,24 @@ test('the demo has a patch for a job between its runs', async () => {
   expect(await outputOf('review batch/nightly-report --patch', 100)).toMatch(
     /frees .* in each pod.*kind: CronJob/s,
   );
+});
+
+test("the report's first sheet of A4 has the savings, the risks and the decisions", async () => {
+  const browser = await startBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  const html = await outputOf('review --price-per-gib=4EUR --output=html', 100);
+  await page.setContent(html.slice(0, html.indexOf('</html>')));
+  const margin = { top: '15mm', right: '15mm', bottom: '15mm', left: '15mm' };
+  const printedSheets = async (): Promise<number | undefined> =>
+    (await page.pdf({ format: 'A4', margin })).toString('latin1').match(/\/Type \/Page\b/g)?.length;
+  expect(await printedSheets()).toBeGreaterThan(1);
+  // What precedes the page break is on the first sheet if it needs no second one.
+  await page.addStyleTag({ content: '.page-end, .page-end ~ * { display: none !important; }' });
+  expect(await printedSheets()).toBe(1);
+  const text = await page.locator('main').innerText();
+  expect(text).toMatch(/What can be saved\s+You can remove \d+ of \d+ nodes.* EUR a month.*That frees/s);
+  expect(text).toMatch(/What is at risk.*OOM kills: .*media\/Deployment\/transcoder \(\d+\)/s);
+  expect(text).toMatch(/Open decisions.*batch\/CronJob\/nightly-report: Will the peak of .* come back\?/s);
+  expect(text).not.toMatch(/ --[a-z]|\{workload|evictrank /);
 });

@@ -174,9 +174,9 @@ describe('the pools of the demo cluster', () => {
     const page = await pageWith('#/capacity', 'Can remove');
     const views = [
       await screen('review'),
-      // The page for a manager comes between the summary and the pools.
-      (await output('--output=markdown')).replace(/## What can be saved.*## Pools/s, ''),
-      (await output('--output=html')).split('<body>')[1],
+      // The rest of the page for a manager comes between the summary and the pools.
+      (await output('--output=markdown')).replace(/- Evictions: .*?\n(?=- System|\n##)|## Open decisions.*## Pools/gs, ''),
+      (await output('--output=html')).split('<body>')[1]?.replace(/<li>Evictions: .*?<\/li>(?=<li>System|<\/ul>)|Open decisions.*?<hr/gs, '<'),
       await page.locator('main').textContent(),
     ];
     const words = [...(review.capacity?.[0]?.summary ?? []), ...rows.flatMap(({ advice }) => advice ?? [])];

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { dayMs, mi } from '../../../demo/cluster/units.ts';
 import { formatDate } from '../../../src/base/foundation/time.ts';
+import { dayText } from '../../../src/explain/decisions/dates.ts';
 import type { PoolList } from '../../../src/show/answers/pools/pools.ts';
 import type { WorkloadList } from '../../../src/show/answers/workloads/workloads.ts';
 import { filesIn, repositoryWith } from '../../plan/repository/sample-repository.ts';
@@ -93,7 +94,8 @@ test.each([
 });
 
 test('the row earlier_peak moves to "ready" with the exceptions that the questions print', async () => {
-  const entries = (await words('review', '--verbose')).match(/\{workload: .*?\}/g) ?? [];
+  const printed = (await words('review', '--verbose')).match(/\{workload: [^}]*skip: .*?\}/g) ?? [];
+  const entries = printed.map((entry) => entry.replace('reason: ""', 'reason: load test'));
   expect(entries).toHaveLength(2);
   const { earlier_peak: moved, ...rest } = table;
   const ready = [table.ready[0] + 1, table.ready[1] + moved[1]];
@@ -140,8 +142,7 @@ test('the row busier_cluster moves to "ready" with separate files, review.enviro
   const [api, where] = [manifestOf('shop/api'), { store: 'fleet' }];
   const shared = await write({ 'api.yaml': api }, [], where);
   expect(shared.requests).toEqual({ api: 2240 });
-  expect(shared.text).toMatch(/\| +3\.6 GiB \| 2 workloads \| ready /);
-  expect(shared.text).toMatch(/\| +1\.6 GiB \| +1 workload \| another cluster needs more .*--write/);
+  expect(shared.text).toContain('# Lower the memory of 1 workload: free 3.6 GiB');
   expect(shared.text).toContain('A further saving of up to 1.6 GiB is held back');
 
   const environments = ['{name: live, clusters: [prod]}', '{name: trial, clusters: [staging]}'];
@@ -149,7 +150,6 @@ test('the row busier_cluster moves to "ready" with separate files, review.enviro
   const separate = await write({ 'live/api.yaml': api, 'trial/api.yaml': api }, flags, where);
   expect(separate.requests).toEqual({ 'live/api': 4096 - 1856, 'trial/api': 4096 - 3520 });
   expect(separate.text).toContain('# Lower the memory of 1 workload: free 5.3 GiB');
-  // The table is left out if everything is ready.
   expect(separate.text).not.toContain('is held back');
 });
 
@@ -161,29 +161,31 @@ test('the row unsafe moves to "ready" with the command that --verbose prints', a
   expect(inMi((await reviewWith(words.split(' '), where)).savings)).toEqual({ ready: [1, 7072] });
 });
 
-const peak = new RegExp(
-  `used 3400Mi on ${day} for 2 hours, which counts until ${formatDate(loadTestMs + 35 * dayMs)}`,
+const peak = new RegExp(`used 3400Mi on ${day} for 2 hours, and at most 1500Mi on all other days`);
+const question = `Will the peak of ${dayText(Math.floor(loadTestMs / dayMs))} come back?`;
+
+test.each([['review --verbose'], ['review -o markdown'], ['review -o html'], ['shop/orders']])(
+  '%s asks about a cut that an earlier peak holds back',
+  async (line) => {
+    const text = (await words(...line.split(' '))).replace(/<[^>]+>/g, '').replaceAll('&quot;', '"');
+    expect(text).toMatch(peak);
+    expect(text).toContain(question);
+    expect(text).toMatch(/Yes\W+Keep 4096Mi\..* No\W+Lower it to 1696Mi, which frees/);
+    expect(text).toContain(`{workload: shop/orders, skip: [${day}], reason: ""}`);
+    expect(text).not.toMatch(/too small|not worth/);
+  },
 );
 
-test.each([
-  ['review --verbose'],
-  ['review -o markdown'],
-  ['review -o html'],
-  ['review --patch'],
-  ['shop/orders'],
-])('%s asks about a cut that an earlier peak holds back', async (line) => {
-  const text = await words(...line.split(' '));
+test('the patch file asks about that cut too', async () => {
+  const text = await words('review', '--patch');
   expect(text).toMatch(peak);
-  expect(text).toContain('That holds its request at 4096Mi. Otherwise 1696Mi would do');
-  expect(text).toContain(`{workload: shop/orders, skip: [${day}], reason: one-off}`);
+  expect(text).toContain(`${question} If so, keep 4096Mi. If not, lower it to 1696Mi`);
   expect(text).not.toMatch(/too small|not worth/);
 });
 
 test("the first screen and the workload's chart show that peak", async () => {
-  expect(await words('review')).toMatch(
-    /Needs a decision shop\/orders 4096Mi stays 37% 1696Mi would do, but it used 3400Mi/,
-  );
-  expect(await words('shop/orders')).toMatch(new RegExp(`earlier \\S 3400Mi on ${day} 7 days`));
+  expect(await words('review')).toMatch(/Needs a decision shop\/orders 4096Mi stays 37% It used 3400Mi/);
+  expect(await words('shop/orders')).toMatch(/35 days ·+▃+▆▃+ /);
 });
 
 test('the report begins with a page for a manager, and the pull request has each fact once', async () => {
@@ -194,7 +196,7 @@ test('the report begins with a page for a manager, and the pull request has each
     '## Open decisions',
   ]);
   const request = await run(['review', '--keep-limits', '--write', repositoryWith(manifests)]);
-  expect(request).toMatch(/\| an earlier peak +\| review --verbose asks their owners \|/);
+  expect(request).toContain(question);
   expect(request).toMatch(peak);
   expect(report.split(/\s+/).length).toBeLessThan(1400);
   expect(request.split(/\s+/).length).toBeLessThan(650);
@@ -223,7 +225,7 @@ describe('the service', () => {
           (line) => line.startsWith(`evictrank_workload_${name}{`) && line.includes(`workload="${workload}"`),
         );
     expect(linesOf('cut_info', 'cart')).toEqual([
-      expect.stringMatching(/Lower the request to 3776Mi\. It used 3400Mi .* Otherwise 1696Mi would do/),
+      expect.stringMatching(/Lower the request to 3776Mi\. It used 3400Mi .* If not, lower it to 1696Mi/),
     ]);
     expect(linesOf('advised_request_bytes', 'orders')).toEqual([]);
     expect(linesOf('earlier_peak_bytes', 'orders')).toHaveLength(1);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { PoolCapacity } from '../../../src/rank/cluster/pools/pool-figures.ts';
-import { groupTable } from '../../../src/show/report/group-totals.ts';
 import { fleetTotalText } from '../../../src/show/report/fleet-total.ts';
+import { groupTable } from '../../../src/show/report/group-totals.ts';
 import { reviewHead, reviewNotes } from '../../../src/show/report/head.ts';
 import { notReadyGroups } from '../../../src/show/report/plan-section.ts';
 import { parsePrice } from '../../../src/show/report/price.ts';

@@ -225,10 +225,10 @@ describe.each(Object.entries(views))('%s', (_name, write) => {
 test.each(Object.entries(reports))(
   '%s names each workload in the table, and only the first changes, risks and open decisions again',
   (_name, write) => {
-    // The answers name a workload in each text to copy.
-    const text = write(crowded).replace(/The decisions and their answers.*?(?=\n## |<\/article><(?!article))/s, '');
+    const text = write(crowded);
     const timesOf = (name: string) => text.match(new RegExp(`/${name}\\b`, 'g'))?.length;
-    expect(['low1', 'high1', 'pinned', 'high6', 'leaking'].map(timesOf)).toEqual([1, 1, 1, 2, 3]);
+    // The leak is in two risks, among the questions, above its two answers, and in the text to copy for each.
+    expect(['low1', 'high1', 'pinned', 'high6', 'leaking'].map(timesOf)).toEqual([1, 1, 1, 2, 7]);
   },
 );
 

@@ -305,7 +305,10 @@ describe('a cluster with five weeks', () => {
     ['billing/invoices', `2240Mi covers its peak of 2000Mi on ${dateOf(30)}, the highest in 35 days`],
     ['shop/search', 'plus a margin of 15%, and covers 35 days'],
     ['review', 'Lower requests cover the last 35 days'],
-    ['review -o markdown', `billing/Deployment/ledger: Will the peak of .* come back\\?\\s+It used 3400Mi on ${dateOf(19)}`],
+    [
+      'review -o markdown',
+      `billing/Deployment/ledger: Will the peak of .* come back\\?\\s+It used 3400Mi on ${dateOf(19)}`,
+    ],
     ['review --patch', `The amount covers 35 days, with a peak of 2000Mi on ${dateOf(30)}`],
   ])('%s says what the amount covers', async (line, want) => {
     expect(await run('month', line)).toMatch(new RegExp(want));

@@ -175,8 +175,13 @@ describe('the pools of the demo cluster', () => {
     const views = [
       await screen('review'),
       // The rest of the page for a manager comes between the summary and the pools.
-      (await output('--output=markdown')).replace(/- Evictions: .*?\n(?=- System|\n##)|## Open decisions.*## Pools/gs, ''),
-      (await output('--output=html')).split('<body>')[1]?.replace(/<li>Evictions: .*?<\/li>(?=<li>System|<\/ul>)|Open decisions.*?<hr/gs, '<'),
+      (await output('--output=markdown')).replace(
+        /- Evictions: .*?\n(?=- System|\n##)|## Open decisions.*## Pools/gs,
+        '',
+      ),
+      (await output('--output=html'))
+        .split('<body>')[1]
+        ?.replace(/<li>Evictions: .*?<\/li>(?=<li>System|<\/ul>)|Open decisions.*?<hr/gs, '<'),
       await page.locator('main').textContent(),
     ];
     const words = [...(review.capacity?.[0]?.summary ?? []), ...rows.flatMap(({ advice }) => advice ?? [])];

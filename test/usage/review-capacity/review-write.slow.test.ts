@@ -95,7 +95,9 @@ it('edits the file, and prints the text of a pull request', async () => {
   const { write, text } = startRepository();
   const { stdout, stderr, status } = await write();
   expect({ status, text: text() }).toEqual({ status: 0, text: manifest.replace('256Mi', '536Mi') });
-  expect(stdout).toMatch(/^# Raise the memory of 1 workload: add 280 MiB\n\nThis pull request raises the memory request of 1 workload and changes no limit\. .* cover the peak of 1 workload/);
+  expect(stdout).toMatch(
+    /^# Raise the memory of 1 workload: add 280 MiB\n\nThis pull request raises the memory request of 1 workload and changes no limit\. .* cover the peak of 1 workload/,
+  );
   expect(stdout).toMatch(
     /shop\/Deployment\/api \| 256Mi → 536Mi \| 470Mi \| 1 \| low: \d+ hours \| api\.yaml \|/,
   );

@@ -46,7 +46,9 @@ export function findingList(report: Report): FindingList {
     if (subject === undefined) return [];
     const statements = [...evicted, ...statementsOn(subject, report)];
     const isExplained = subject.findings.some((finding) => isDanger(finding) || isWaste(finding));
-    return { ...subject, statements: reason && !isExplained ? [reason, ...statements] : statements };
+    if (reason && !isExplained) statements.unshift(reason);
+    // A cut that only waits for a decision is listed with the other decisions.
+    return statements.length > 0 ? { ...subject, statements } : [];
   });
   const others = subjectsOf(report)
     .filter(

@@ -3,7 +3,8 @@
 import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import { printableLine } from '../../base/foundation/text.ts';
-import { count } from '../../base/foundation/words.ts';
+import { count, sentences } from '../../base/foundation/words.ts';
+import { answerText } from '../../explain/decisions/decision-text.ts';
 import { decisionsOf } from '../../plan/review/open-decisions.ts';
 import { nameOf } from '../../plan/review/review.ts';
 import type { TextColumn } from '../answers/text-column.ts';
@@ -115,18 +116,18 @@ function Decisions({ review }: { readonly review: Report }): ComponentChildren {
   return (
     <>
       <h2>{answersTitle}</h2>
-      {open.map(({ subject, decision: { question, facts, answers, note } }) => (
+      {open.map(({ subject, decision }) => (
         <article key={nameOf(subject)} class="card">
           <h3>
-            {nameOf(subject)}: {question}
+            {nameOf(subject)}: {decision.question}
           </h3>
-          <p>{facts.join(' ')}</p>
-          {answers.map(({ label, step, risk, copy }) => (
-            <p key={label}>
-              <strong>{label}</strong>: {step} {risk} {copy?.place} {copy && <Command text={copy.text} />}
+          <p>{sentences(...decision.facts, decision.note).join(' ')}</p>
+          {decision.answers.map((answer) => (
+            <p key={answer.label}>
+              <strong>{answer.label}</strong>: {answerText(answer, decision)}{' '}
+              {answer.copy && <Command text={answer.copy.text} />}
             </p>
           ))}
-          {note && <p>{note}</p>}
         </article>
       ))}
     </>

@@ -10,6 +10,7 @@ import { projectFiles } from '../../../scripts/project-files.ts';
 import { repositoryWith } from '../../plan/repository/sample-repository.ts';
 import { startSession } from '../../show/cli/session.ts';
 import { startBrowser } from '../../show/web/browser.ts';
+import { runProcess } from '../../support/process.ts';
 import { startPrometheusWith, type TestPrometheus } from '../../support/prometheus.ts';
 import { remembering } from '../../support/remembering-proxy.ts';
 import { startServiceAt } from '../../support/service.ts';
@@ -152,8 +153,10 @@ test("the report's first sheet of A4 has the savings, the risks and the decision
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
-  const html = await outputOf('review --price-per-gib=4EUR --output=html', 100);
-  await page.setContent(html.slice(0, html.indexOf('</html>')));
+  // Only the built program has the report's styles.
+  const source = [`--prometheus.url=${prometheus.url}`, classesFlag, `--at=${new Date(nowMs).toISOString()}`];
+  const { output } = await runProcess(['review', '--price-per-gib=4EUR', '--output=html', ...source]);
+  await page.setContent(/<!doctype.*<\/html>/s.exec(output)?.[0] ?? output);
   const margin = { top: '15mm', right: '15mm', bottom: '15mm', left: '15mm' };
   const printedSheets = async (): Promise<number | undefined> =>
     (await page.pdf({ format: 'A4', margin })).toString('latin1').match(/\/Type \/Page\b/g)?.length;

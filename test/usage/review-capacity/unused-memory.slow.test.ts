@@ -170,7 +170,7 @@ test.each([['review --verbose'], ['review -o markdown'], ['review -o html'], ['s
     const text = (await words(...line.split(' '))).replace(/<[^>]+>/g, '').replaceAll('&quot;', '"');
     expect(text).toMatch(peak);
     expect(text).toContain(question);
-    expect(text).toMatch(/Yes\W+Keep 4096Mi\..* No\W+Lower it to 1696Mi, which frees/);
+    expect(text).toMatch(/Yes\W+Keep 4096Mi\..*\bNo\W+Lower it to 1696Mi, which frees/);
     expect(text).toContain(`{workload: shop/orders, skip: [${day}], reason: ""}`);
     expect(text).not.toMatch(/too small|not worth/);
   },
@@ -185,7 +185,7 @@ test('the patch file asks about that cut too', async () => {
 
 test("the first screen and the workload's chart show that peak", async () => {
   expect(await words('review')).toMatch(/Needs a decision shop\/orders 4096Mi stays 37% It used 3400Mi/);
-  expect(await words('shop/orders')).toMatch(/35 days ·+▃+▆▃+ /);
+  expect(await words('shop/orders')).toMatch(/22 days ▃+▆▃+ /);
 });
 
 test('the report begins with a page for a manager, and the pull request has each fact once', async () => {
@@ -198,7 +198,10 @@ test('the report begins with a page for a manager, and the pull request has each
   const request = await run(['review', '--keep-limits', '--write', repositoryWith(manifests)]);
   expect(request).toContain(question);
   expect(request).toMatch(peak);
-  expect(report.split(/\s+/).length).toBeLessThan(1400);
+  const [answers = ''] = /^## The decisions and their answers$.*?(?=^## )/ms.exec(report) ?? [];
+  expect(answers.match(/^### /gm)).toHaveLength(2);
+  expect(answers.split(/\s+/).length).toBeLessThan(2 * 120);
+  expect(report.replace(answers, '').split(/\s+/).length).toBeLessThan(1400);
   expect(request.split(/\s+/).length).toBeLessThan(650);
 });
 

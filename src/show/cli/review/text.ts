@@ -2,6 +2,7 @@
 
 import { printable } from '../../../base/foundation/text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
+import { answerText } from '../../../explain/decisions/decision-text.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
 import { skippedPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { decisionsOf } from '../../../plan/review/open-decisions.ts';
@@ -225,9 +226,9 @@ function decisionLines({ subject, decision }: ReturnType<typeof decisionsOf>[num
   return [
     `### ${escapeMarkdown(`${nameOf(subject)}: ${question}`)}`,
     escapeMarkdown(sentences(...facts, note).join(' ')),
-    ...answers.flatMap(({ label, step, risk, copy }) => [
-      `${bold(label)}: ${escapeMarkdown(sentences(step, risk, copy?.place).join(' '))}`,
-      ...(copy ? [codeLine(copy.text)] : []),
+    ...answers.flatMap((answer) => [
+      `${bold(answer.label)}: ${escapeMarkdown(answerText(answer, decision))}`,
+      ...(answer.copy ? [codeLine(answer.copy.text)] : []),
     ]),
   ].flatMap((paragraph) => [paragraph, '']);
 }

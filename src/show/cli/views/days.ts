@@ -20,15 +20,18 @@ interface DayChart {
 
 /**
  * A full bar is today's request, or a higher peak. The chart starts with the first day that was read. Returns undefined if that
- * is within the window, whose own chart has hours.
+ * is within the window, whose own chart has hours. Without a window, it has all days, so that the rows of a table line up.
  */
-export function dayChart(summary: WorkloadSummary, windowSeconds: number): DayChart | undefined {
+export function dayChart(
+  summary: Pick<WorkloadSummary, 'lookBack' | 'exception' | 'requestBytes'>,
+  windowSeconds?: number,
+): DayChart | undefined {
   const { row, highDays: [highDay] = [] } = summary.lookBack ?? {};
   if (row === undefined) return undefined;
   const all = dailyPeaksOf(summary);
-  const unread = all.findIndex(({ isRead }) => isRead);
+  const unread = windowSeconds === undefined ? 0 : all.findIndex(({ isRead }) => isRead);
   const [days, firstDay] = [all.slice(unread), row.firstDay + unread];
-  if ((days.length - 1) * dayMs <= 1000 * windowSeconds) return undefined;
+  if ((days.length - 1) * dayMs <= 1000 * (windowSeconds ?? 0)) return undefined;
   const peaks = days.map(({ isRead, isSkipped, peakBytes }) =>
     isRead && !isSkipped ? (peakBytes ?? 0) : Number.NaN,
   );

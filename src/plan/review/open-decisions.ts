@@ -19,9 +19,12 @@ export function decisionsOf(
   return openDecisions(review.matching ?? review.workloads, (workload) => decisionOf(workload, review));
 }
 
-/** The paragraph about a cut that an earlier peak holds back, if the workload has one. */
-export function heldCutText(workload: WorkloadReview): string | undefined {
+/**
+ * The paragraph about a cut that an earlier peak holds back, if the workload has one.
+ * @param isBrief is true for only the peak and the question.
+ */
+export function heldCutText(workload: WorkloadReview, isBrief = false): string | undefined {
   const { heldCut } = workload;
   const decision = heldCut && decisionAbout(workload, { heldCut });
-  return decision && decisionText(decision);
+  return decision && (isBrief ? `${decision.facts[0]} ${decision.question}` : decisionText(decision));
 }

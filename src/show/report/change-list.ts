@@ -213,7 +213,7 @@ export function inWindow({ windowSeconds, dataSeconds }: Report): string {
  */
 export function reasonText(change: Change, report: Report, isBrief = false): string {
   const { entry } = change;
-  const held = heldCutText(change.review);
+  const held = heldCutText(change.review, isBrief);
   if (held && isOnlyQuestion(entry)) return held;
   const question = isBrief ? undefined : held;
   const [own, busier] = [

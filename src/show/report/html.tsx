@@ -125,7 +125,11 @@ function Decisions({ review }: { readonly review: Report }): ComponentChildren {
           {decision.answers.map((answer) => (
             <p key={answer.label}>
               <strong>{answer.label}</strong>: {answerText(answer, decision)}{' '}
-              {answer.copy && <Command text={answer.copy.text} />}
+              {answer.copy && (
+                <span class="to-copy">
+                  <Command text={answer.copy.text} />
+                </span>
+              )}
             </p>
           ))}
         </article>

@@ -115,10 +115,10 @@ test.each(['pull request', 'Markdown report'] as const)(
   'the %s draws the days of a cut against both requests',
   async (view) => {
     const { stdout: month } = await review('month', ...views[view]());
-    expect(month).toMatch(/contacts-sync.*\| ▃{20}x▃{15}\u00a0▇→▃ \|/);
+    expect(month).toMatch(/contacts-sync.*\| `▃{20}x▃{15}\u00a0▇→▃` \|/);
     expect(month).toContain('x skipped');
     const { stdout: short } = await review('short', ...views[view]());
-    expect(short).toMatch(/payroll.*\| ·{25}▃{11}\u00a0▇→▄ \|/);
+    expect(short).toMatch(/payroll.*\| `·{25}▃{11}\u00a0▇→▄` \|/);
     expect(short).toContain('· no data');
   },
 );
@@ -136,7 +136,7 @@ test('the pull request opens with what it changes, and says that a request no lo
   expect(stdout.split('\n')[2]).toBe(
     'This pull request lowers the memory request of 3 workloads and changes no limit. In 1 workload, the request no longer equals the limit, which stays.',
   );
-  expect(stdout).toMatch(/^\| billing\/Deployment\/jvm \| 4096Mi → \d+Mi \| stays \| 900Mi \|/m);
+  expect(stdout).toMatch(/^\| billing\/Deployment\/jvm \| 4096Mi → \d+Mi, below its limit \| 900Mi \|/m);
   expect(stdout).not.toContain('--write');
 });
 

@@ -1,7 +1,8 @@
 /** The days that a lower request covers, as a cell of a Markdown table. */
 
 import { enumerate, sentences } from '../../../base/foundation/words.ts';
-import type { WorkloadReview } from '../../../plan/review/review.ts';
+import { skippedPeakText } from '../../../explain/sizing/look-back-text.ts';
+import { nameOf, type WorkloadReview } from '../../../plan/review/review.ts';
 import { coveredPeakOf } from '../../../plan/review/workload-amounts.ts';
 import { sparkline } from '../terminal/charts.ts';
 import { dayChart } from '../views/days.ts';
@@ -16,6 +17,11 @@ export function dayBars(workload: WorkloadReview, cutBytes: number | undefined):
     leastTop: coveredPeakOf(workload),
   });
   return `${chart.line}\u00a0${before}→${after}`;
+}
+
+/** Names the peaks that the bars leave out. */
+export function skippedPeakLines(workloads: readonly WorkloadReview[]): readonly string[] {
+  return workloads.flatMap((one) => sentences(skippedPeakText(one)).map((text) => `${nameOf(one)}: ${text}`));
 }
 
 /** Explains the bars of these workloads. Returns undefined if none has any. */

@@ -6,7 +6,7 @@ import { count, enumerate, sentences, windowName } from '../../../base/foundatio
 import { type EvictionHistory, isForMemory } from '../../../explain/incidents/evictions.ts';
 import { countedPods, isIdleAllDay, totaledBytes } from '../../../explain/sizing/counted-pods.ts';
 import { exceptSkippedDays } from '../../../explain/sizing/exceptions.ts';
-import { decidingPeakText, skippedPeakText } from '../../../explain/sizing/look-back-text.ts';
+import { decidingPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { ordinaryEntry, type PlanStatus, statusName } from '../../../explain/sizing/plan-entry.ts';
 import type { Outcome } from '../../../plan/repository/edit.ts';
 import {
@@ -40,7 +40,7 @@ import { uncheckedNote } from '../../report/unchecked.ts';
 import { workloadOf } from '../../report/window-events.ts';
 import { type Column, escapeMarkdown, markdownTable } from '../terminal/table.ts';
 import { sidecarNote } from './change-text.ts';
-import { dayBars, dayLegend, daysTitle } from './day-bars.ts';
+import { dayBars, dayLegend, daysTitle, skippedPeakLines } from './day-bars.ts';
 import type { SettingProposal } from './environment-text.ts';
 import type { Proposal } from './proposals.ts';
 
@@ -119,7 +119,11 @@ export function pullRequestText(request: PullRequest): string {
       changes,
     ).join('\n'),
     dayLegend(lowered) ?? '',
-    list([...rolloutRemarks(plan.chosen), ...comparedNotes(plan)]),
+    list([
+      ...skippedPeakLines(changes.map(({ review }) => review)),
+      ...rolloutRemarks(plan.chosen),
+      ...comparedNotes(plan),
+    ]),
     sentences(
       `Based on the ${windowName(plan.chosen.dataSeconds ?? snapshot.windowSeconds)} window until ${time} UTC${measured}.`,
       coveredText(lowered),
@@ -274,11 +278,13 @@ function columnsFor({ plan, edited }: PullRequest, hasClusters: boolean): readon
   return [
     { title: 'Workload', text: ({ review }) => nameInFleet(review) },
     ...(hasClusters ? [cluster] : []),
-    { title: 'Request', align: 'right', text: amountsOf },
-    { title: 'Limit', align: 'right', text: limitText },
+    { title: 'Request', align: 'right', text: (one) => amountsOf(one) + limitText(one) },
     { title: 'Peak', align: 'right', text: peakText },
-    { title: daysTitle, text: (one) => dayBars(one.review, isCut(one) ? one.newRequestBytes : undefined) },
-    { title: 'Skipped peak', text: ({ review }) => skippedPeakText(review) ?? '' },
+    {
+      title: daysTitle,
+      isChart: true,
+      text: (one) => dayBars(one.review, isCut(one) ? one.newRequestBytes : undefined),
+    },
     { title: 'Pods', align: 'right', text: ({ review }) => String(countedPods(review)) },
     {
       title: 'Status',
@@ -327,8 +333,8 @@ const leavesLimit = ({ own }: ReviewPatch): boolean =>
 
 /** The notes below the table have the amounts of a limit that changes. */
 function limitText(change: ReviewPatch): string {
-  if (changesLimit(change)) return 'changes';
-  return leavesLimit(change) ? 'stays' : '';
+  if (changesLimit(change)) return ', and its limit';
+  return leavesLimit(change) ? ', below its limit' : '';
 }
 
 /** The title and the first paragraph. */

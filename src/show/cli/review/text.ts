@@ -4,7 +4,6 @@ import { printable } from '../../../base/foundation/text.ts';
 import { count, sentences } from '../../../base/foundation/words.ts';
 import { answerText } from '../../../explain/decisions/decision-text.ts';
 import { findingName } from '../../../explain/sizing/growth-text.ts';
-import { skippedPeakText } from '../../../explain/sizing/look-back-text.ts';
 import { decisionsOf } from '../../../plan/review/open-decisions.ts';
 import { entryOf } from '../../../plan/review/plan.ts';
 import type { WorkloadReview } from '../../../plan/review/review.ts';
@@ -36,7 +35,7 @@ import { type Block, screenText, titled, withDetails } from '../terminal/screen.
 import { bullets, type Column, escapeMarkdown, markdownTable, table, wrap } from '../terminal/table.ts';
 import type { Layout } from '../terminal/terminal.ts';
 import { answerLines } from '../views/decision.ts';
-import { dayBars, dayLegend, daysTitle } from './day-bars.ts';
+import { dayBars, dayLegend, daysTitle, skippedPeakLines } from './day-bars.ts';
 import { poolDetails } from './pools.ts';
 import { listsAllChanges, reviewBlocks } from './screen.ts';
 
@@ -170,6 +169,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
   const cuts = listed.filter((one) => drawnCutOf(one, report) !== undefined);
   const days: Column<WorkloadReview> = {
     title: daysTitle,
+    isChart: true,
     text: (one) => dayBars(one, drawnCutOf(one, report)),
   };
   const columns = [
@@ -210,7 +210,7 @@ export function reviewMarkdown(report: Report, evaluatedAtMs: number): string {
     ...sections.map(section),
     listed.length === 0 ? [] : headed('Workloads', markdownTable(columns, listed)),
     sentences(dayLegend(cuts)),
-    items(cuts.flatMap((one) => sentences(skippedPeakText(one)).map((text) => `${nameOf(one)}: ${text}`))),
+    items(skippedPeakLines(listed)),
     headed('Notes', items(sentences(...state, unlisted, ...reviewNotes(report)))),
   );
 }

@@ -8,6 +8,8 @@ import type { Layout } from './terminal.ts';
 export interface Column<Row> extends TextColumn<Row> {
   /** Only `--output wide` shows the column. */
   readonly isWide?: true;
+  /** Markdown shows its cells in a fixed width and without escapes, so they must hold no text of users. */
+  readonly isChart?: true;
   readonly color?: (row: Row) => keyof Layout['colors'] | undefined;
 }
 
@@ -128,9 +130,13 @@ export function markdownTable<Row>(columns: readonly Column<Row>[], rows: readon
   return [
     line(columns.map(({ title }) => title)),
     line(columns.map(({ align }) => (align === 'right' ? '---:' : '---'))),
-    ...rows.map((row) => line(columns.map(({ text }) => escapeMarkdown(text(row))))),
+    ...rows.map((row) =>
+      line(columns.map(({ text, isChart }) => (isChart ? codeSpan : escapeMarkdown)(text(row)))),
+    ),
   ];
 }
+
+const codeSpan = (text: string): string => text && `\`${text}\``;
 
 /** Names come from the cluster and must not become markup. A backslash doesn't stop a mention, but a code span does. */
 export function escapeMarkdown(text: string): string {

@@ -17,6 +17,7 @@ import { Programs } from '../../../src/plan/repository/files/programs.ts';
 import { openWorkingTree } from '../../../src/plan/repository/files/working-tree.ts';
 import { closureOf } from '../../../src/plan/repository/rendering/kustomization.ts';
 import { diffOf, saveEdits } from '../../../src/plan/repository/save.ts';
+import { planTotalsOf } from '../../../src/plan/review/plan-totals.ts';
 import { patchFolder } from '../../../src/show/report/patch-folder.ts';
 import { obtainProgram } from '../../support/test-programs.ts';
 import {
@@ -239,10 +240,9 @@ spec:
     const inCluster = [{ cluster: undefined, namespace, kind: 'Deployment', name: 'api' }];
     const root = folderWith({
       ...Object.fromEntries(
-        [...patchFolder({ head: [], sections }, inCluster).files].map(([name, text]) => [
-          `memory/${name}`,
-          text,
-        ]),
+        [...patchFolder({ head: [], sections, totals: planTotalsOf([]) }, inCluster).files].map(
+          ([name, text]) => [`memory/${name}`, text],
+        ),
       ),
       'api.yaml': manifest,
       'kustomization.yaml': `${field}resources: [api.yaml]\ncomponents: [memory]\n`,

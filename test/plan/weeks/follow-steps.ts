@@ -1,6 +1,7 @@
 /** Reads the steps that a review or a workload's screen prints, and takes them as a user would. */
 
 import { sentences } from '../../../src/base/foundation/words.ts';
+import { decisionIn } from '../../../src/explain/decisions/decide.ts';
 import { requestAdviceOf } from '../../../src/show/answers/workloads/request-advice.ts';
 import { type Command, commandText, idOf, type Neighborhood, plainReview } from './neighborhood.ts';
 
@@ -39,8 +40,9 @@ export function pathsIn(neighborhood: Neighborhood): Path[] {
   return snapshot.workloads
     .filter((summary) => entries.has(idOf(summary)))
     .flatMap((summary) => {
-      const { note, answers } = requestAdviceOf(summary, snapshot) ?? {};
-      const screen = sentences(note ?? undefined, answers?.command ?? undefined).join('. ');
+      const { note } = requestAdviceOf(summary, snapshot) ?? {};
+      const { copy } = decisionIn(snapshot, summary)?.answers[0] ?? {};
+      const screen = sentences(note ?? undefined, copy?.text).join('. ');
       const ofNamespace = { ...plainReview, namespaces: [summary.workload.namespace] };
       return [plainReview, ofNamespace, ...commandsIn(screen, plainReview)].flatMap((command) =>
         follow(neighborhood, idOf(summary), command, []),

@@ -141,28 +141,28 @@ test('starts with the highest ratios and peaks, although their pods are idle or 
   expect(rowsOf(screen)).toEqual([
     'moved/importer ×1 410%',
     'idle/worker ×1 400%',
+    'cases/undone ×1 300%',
     'billing/invoices 230%',
     ...[0, 1, 2, 3, 4, 5, 6, 7].map((i) => expect.stringMatching(`^busy/service${i} ×1 112% \\(\\d h\\)$`)),
     'free/player ×1 4.9Gi, no request',
     'free/backup 1.6Gi, no request',
     'free/tool50 ×1 50.3Mi, no request',
     'free/tool40 ×1 40.3Mi, no request',
-    'free/tool30 ×1 30.3Mi, no request',
   ]);
   expect(screen.replaceAll('\n', ' ')).toContain(
-    'Not listed: 1 workload that is never evicted, 3 smaller workloads without a request, and 90 within their request.',
+    'Not listed: 1 workload that is never evicted, 4 smaller workloads without a request, and 89 within their request.',
   );
 });
 
-test('follows a raise, leaves out a rollback and similar names, and marks only a young workload', async () => {
+test('follows a raise, counts a rollback, leaves out similar names, and marks only a young workload', async () => {
   expect(rowsOf(await run('pods -n cases'))).toEqual([
+    'cases/undone ×1 300%',
     'cases/db ×1 90%',
     'cases/raised ×1 80%',
     'cases/api-worker ×1 70%',
     'cases/api ×1 60%',
-    'cases/undone ×1 50%',
     expect.stringMatching(/^cases\/young ×1 45% \(\d h\)$/),
-    'cases/slightly ×1 40%',
+    'cases/slightly ×1 44%',
     'cases/store ×2 34%',
   ]);
 });

@@ -29,7 +29,7 @@ const drawnMonth = fc.record({
 
 export type Month = typeof drawnMonth extends fc.Arbitrary<infer Value> ? Value : never;
 
-export const drawMonths = (numRuns: number) => fc.sample(drawnMonth, { numRuns, unbiased: true });
+export const drawMonths = (numRuns: number) => fc.sample(fc.noBias(drawnMonth), { numRuns });
 
 export const requestOf = ({ usual, requestFactor }: Month) => Math.round(usual * requestFactor);
 

@@ -477,8 +477,9 @@ describe('the command and the page agree', () => {
       await screen('search/indexer'),
       String(await page.locator('main').textContent()),
     ]) {
-      expect(text).toMatch(/keeps growing.*whether it is a leak/s);
-      expect(text).not.toMatch(/raise|--limits=/i);
+      expect(text).toMatch(/keeps growing.*(whether it is a leak|Is its growth a leak\?)/s);
+      // Only the answer that it is no leak needs a higher limit.
+      expect(text.replace(/a\s+bound\.\s+Raise/, '')).not.toMatch(/raise|--limits=/i);
     }
   });
 

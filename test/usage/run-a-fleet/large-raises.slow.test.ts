@@ -43,8 +43,10 @@ afterAll(async () => {
 
 it('prints a command for each cluster, which patches only the raise of that cluster', async () => {
   const { stdout } = await session.run('review', '--output=json');
-  const commands = new Set(stdout.match(/(?<=evictrank )review \S+ --include-large/g));
-  expect(commands).toEqual(new Set(['eu', 'us'].map((name) => `review ${name}/shop/feed --include-large`)));
+  const commands = new Set(stdout.match(/(?<=evictrank )review \S+ --patch --include-large/g));
+  expect(commands).toEqual(
+    new Set(['eu', 'us'].map((name) => `review ${name}/shop/feed --patch --include-large`)),
+  );
   const patch = await session.run('review', 'eu/shop/feed', '--include-large', '--patch');
   expect(patch.stdout.match(/Raises .* from \S+/g), patch.stdout).toEqual([
     expect.stringMatching(/feed from 1024Mi$/),

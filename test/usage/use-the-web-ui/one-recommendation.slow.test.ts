@@ -294,7 +294,8 @@ describe('the review of a snapshot', () => {
     const whole = new Map(
       fromPrometheus.workloads.map((one) => [`${one.namespace}/${one.workloadKind}/${one.workload}`, one]),
     );
-    for (const { findings, containers, ...row } of fromSnapshot.workloads) {
+    // A snapshot has no revisions.
+    for (const { findings, containers, peakRevisions: _revisions, ...row } of fromSnapshot.workloads) {
       const fuller = whole.get(`${row.namespace}/${row.workloadKind}/${row.workload}`);
       const known = Object.entries(row).filter(([, value]) => value !== null);
       expect(fuller).toMatchObject(Object.fromEntries(known));

@@ -232,13 +232,15 @@ describe('the service', () => {
     ]);
     expect(linesOf('advised_request_bytes', 'orders')).toEqual([]);
     expect(linesOf('earlier_peak_bytes', 'orders')).toHaveLength(1);
-    const { advice } = await service.json<WorkloadList>('/api/v1/workloads?namespace=shop&workload=orders');
+    const { advice, workloads } = await service.json<WorkloadList>(
+      '/api/v1/workloads?namespace=shop&workload=orders',
+    );
     expect(advice).toMatchObject({
-      step: 'Decide whether it should keep 4096Mi',
+      step: 'Decide how much it should request',
       why: expect.stringMatching(peak),
       yaml: null,
     });
-    expect(advice?.why).toMatch(/^It peaked at 1500Mi in the last 7 days, 37% of its request\. It used/);
+    expect(workloads).toMatchObject([{ decision: { question } }]);
   });
 
   test('says what the patches of a fleet really free, as the review does', async () => {

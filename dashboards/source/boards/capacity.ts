@@ -1,5 +1,5 @@
 import { maxBy, minBy, select, sumBy } from '../../../src/base/prometheus/promql.ts';
-import { savingReasons } from '../../../src/plan/review/saving-table.ts';
+import { reviewCommand, savingReasons } from '../../../src/plan/review/saving-table.ts';
 import type { PoolVerdict, SpareLimit } from '../../../src/rank/cluster/pools/pool-figures.ts';
 import { workloadKey } from '../../../src/show/alerts/promql.ts';
 import { type MetricFamily, metrics } from '../../../src/show/service/metrics/catalogue.ts';
@@ -214,7 +214,14 @@ const saving = maxBy(`${workloadKey}, reason`, select(metrics.workloadSaving.nam
 const savingCounts = `count by (reason) (${saving})`;
 const withStep = `label_replace(${savingCounts}, "step", "$1", "reason", "(.*)")`;
 const savingTexts = (part: 'words' | 'step'): Shown =>
-  plain(Object.fromEntries(Object.entries(savingReasons).map(([id, texts]) => [id, texts[part] || '–'])));
+  plain(
+    Object.fromEntries(
+      Object.entries(savingReasons).map(([id, { words, step }]) => [
+        id,
+        { words, step: step(reviewCommand) }[part] || '–',
+      ]),
+    ),
+  );
 
 const savings = table({
   title: 'Where requests can be lowered, all pools',

@@ -4,6 +4,7 @@ import { sortBy } from '../../base/foundation/sort.ts';
 import { kindMatcher, ownerMatcher, searchMatcher } from '../../rank/cluster/names/workload-name.ts';
 import type { WorkloadKey } from '../../rank/cluster/pods/pod.ts';
 import type { PlanRow } from '../../rank/cluster/workloads/plan-row.ts';
+import { workloadKeyText } from '../../rank/cluster/workloads/workload.ts';
 import type { WaitingPod } from '../../rank/cluster/workloads/workload-facts.ts';
 import { uncheckedTexts } from '../../rank/inputs/facts/rows.ts';
 import { uncheckedPriorities } from '../../rank/ranking/unchecked.ts';
@@ -19,12 +20,14 @@ interface ReviewFilters {
   readonly teams?: readonly string[];
   /** The text of a search field. */
   readonly search?: string | undefined;
+  /** Workloads that the page has chosen, by `workloadKeyText`, with words for that choice. */
+  readonly subset?: { readonly name: string; readonly keys: ReadonlySet<string> } | undefined;
 }
 
 /** True if the filters keep every workload of the namespaces that they allow. */
 export function isOfNamespaces(filters: ReviewFilters | undefined): boolean {
-  const { kinds = [], findings = [], workloads = [], teams = [], search } = filters ?? {};
-  return !search && kinds.length + findings.length + workloads.length + teams.length === 0;
+  const { kinds = [], findings = [], workloads = [], teams = [], search, subset } = filters ?? {};
+  return !search && !subset && kinds.length + findings.length + workloads.length + teams.length === 0;
 }
 
 /** Undefined for a workload without the team label. */
@@ -74,7 +77,7 @@ export function chooseWorkloads(
   const isIn = (wanted: readonly string[], ...values: readonly string[]): boolean =>
     wanted.length === 0 || wanted.some((one) => values.includes(one));
   const kinds = choice.kinds.map(kindMatcher);
-  const { workloads: names = [], teams = [], teamOf, search = '' } = choice;
+  const { workloads: names = [], teams = [], teamOf, search = '', subset } = choice;
   const isSearched = searchMatcher(search);
   const isFound = (workload: WorkloadKey): boolean => isSearched({ ...workload, workload });
   const named = names.map(ownerMatcher);
@@ -89,6 +92,7 @@ export function chooseWorkloads(
         isNamed(workload) ||
         pods.some(({ pod }) => isNamed({ ...workload, ...pod.workload }))) &&
       isFound(workload) &&
+      (!subset || subset.keys.has(workloadKeyText(workload))) &&
       isIn(choice.findings, ...findings.map(({ id }) => id)),
   );
   const workloads = sortBy(sortBy(chosen, nameOf), sortKeys[choice.sort], { isDescending: true });
@@ -112,6 +116,7 @@ export function chooseWorkloads(
     ...(names.length > 0 && { workloads: names }),
     ...(teams.length > 0 && { teams }),
     ...(search !== '' && { search }),
+    ...(subset && { subset }),
   };
   const ownPods = waitingPods.filter(({ namespace }) => choice.namespaces.includes(namespace));
   const findings = isOfNamespaces(choice) ? pendingFindings(review, ownPods) : [];

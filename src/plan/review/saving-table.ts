@@ -1,4 +1,4 @@
-/** The table of where the unused memory is. Every view shows these rows, and the page computes them for the workloads that it lists. */
+/** The table of where the unused memory is. Every view shows these rows. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count } from '../../base/foundation/words.ts';
@@ -9,23 +9,52 @@ import {
   savingsOf,
 } from '../../rank/cluster/workloads/plan-row.ts';
 
-/** In the order of the table. */
-export const savingReasons = {
-  ready: { words: 'ready', step: 'review --write FOLDER' },
+interface ReasonTexts {
+  readonly words: string;
+  /** @param review is the command, as its medium spells it. */
+  readonly step: (review: string) => string;
+  /** Replaces the step in the web UI, where the row links to its workloads. */
+  readonly onPage?: string;
+}
+
+/** In the order of the table. In a terminal of 80 columns, only the rows with the longest steps may take two lines. */
+export const savingReasons: Readonly<Record<SavingReason, ReasonTexts>> = {
+  ready: {
+    words: 'ready',
+    step: (review) => `Run ${review} --write FOLDER.`,
+    onPage: 'Open these workloads, and choose Download patches.',
+  },
   equal_limit: {
     words: 'the request equals the limit',
-    step: 'set review.keep-limits, or add --keep-limits',
+    step: () => 'Set review.keep-limits, or add --keep-limits.',
   },
-  guaranteed: { words: 'the limit must fall too', step: '--limits alone, if the review advises it' },
-  earlier_peak: { words: 'an earlier peak', step: 'review --verbose asks their owners' },
-  set_elsewhere: { words: 'set elsewhere', step: 'review --write FOLDER edits or names it' },
+  guaranteed: {
+    words: 'the limit must fall too',
+    step: (review) => `Run ${review} --limits if it is advised.`,
+  },
+  earlier_peak: {
+    words: 'an earlier peak',
+    step: (review) => `Run ${review} --verbose to decide.`,
+    onPage: "Answer the question on each workload's page.",
+  },
+  set_elsewhere: {
+    words: 'set elsewhere',
+    step: (review) => `Run ${review} --write FOLDER to find it.`,
+    onPage: 'Change each amount at the place that its status names.',
+  },
   busier_cluster: {
     words: 'another cluster needs more',
-    step: 'separate files, review.environment, then --write',
+    step: (review) => `Use separate files, set review.environment, and run ${review} --write FOLDER.`,
   },
-  unsafe: { words: 'not safe now', step: 'review --verbose says why' },
-  little_evidence: { words: 'too little evidence yet', step: '' },
-} as const satisfies Record<SavingReason, { readonly words: string; readonly step: string }>;
+  unsafe: {
+    words: 'not safe now',
+    step: (review) => `Run ${review} --verbose to see why.`,
+    onPage: 'Read why in the status of each workload.',
+  },
+  little_evidence: { words: 'too little evidence yet', step: () => '' },
+};
+
+export const reviewCommand = 'kubectl evictrank review';
 
 export const savingReasonIds = Object.keys(savingReasons) as [SavingReason, ...SavingReason[]];
 
@@ -48,7 +77,9 @@ interface SavingTable {
   readonly rows: readonly SavingCells[];
 }
 
-export type SavingCells = Readonly<Record<'amount' | 'workloads' | 'reason' | 'step', string>>;
+export interface SavingCells extends Readonly<Record<'amount' | 'workloads' | 'reason' | 'step', string>> {
+  readonly id: SavingReason;
+}
 
 export const savingColumns = [
   { title: 'Memory', align: 'right', text: ({ amount }: SavingCells) => amount },
@@ -58,17 +89,18 @@ export const savingColumns = [
 ] as const;
 
 /** Returns undefined if everything is ready, because the plan's headline then says it all. */
-export function savingTable(rows: readonly SavingRow[]): SavingTable | undefined {
+export function savingTable(rows: readonly SavingRow[], review = reviewCommand): SavingTable | undefined {
   const heldBytes = rows.reduce((sum, { reason, bytes }) => sum + (reason === 'ready' ? 0 : bytes), 0);
   if (heldBytes === 0) return undefined;
   const isFurther = rows.some(({ reason }) => reason === 'ready');
   return {
     title: `A ${isFurther ? 'further ' : ''}saving of up to ${readableBytes(heldBytes)} is held back`,
     rows: rows.map(({ reason, workloads, bytes }) => ({
+      id: reason,
       amount: readableBytes(bytes),
       workloads: count(workloads, 'workload'),
       reason: savingReasons[reason].words,
-      step: savingReasons[reason].step,
+      step: savingReasons[reason].step(review),
     })),
   };
 }

@@ -18,6 +18,7 @@ export function scopeText({ filters }: ScopedReview): string | undefined {
     workload: filters.workloads ?? [],
     finding: filters.findings,
     search: filters.search ? [`"${filters.search}"`] : [],
+    with: filters.subset ? [filters.subset.name] : [],
   })
     .filter(([, names]) => names.length > 0)
     .map(([noun, names]) => `${noun}${names.length > 1 ? 's' : ''} ${enumerate(names, names.length)}`)

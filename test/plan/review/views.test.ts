@@ -61,7 +61,7 @@ describe('the list of changes', () => {
       /^Lower\n {2}shop\/jvm +16384Mi +→ 1610Mi +9% +frees 14\.4Gi with --keep-limits$/m,
     );
     expect(screen).toMatch(/^Change 10 of 11 workloads\. That frees 1\.4Gi and adds \d+Mi\.$/m);
-    expect(screen).toMatch(/14\.4Gi +1 workload +the request equals the limit +set review\.keep-limits/);
+    expect(screen).toMatch(/14\.4Gi +1 workload +the request equals the limit +Set review\.keep-limits/);
     expect(htmlText(report)).toMatch(/That frees .* 14\.4.GiB 1 workload the request equals the limit/);
     expect(htmlText(report)).toMatch(
       /Change first .*jvm pod request 16384Mi → 1610Mi .*--keep-limits.* Details:/,

@@ -187,7 +187,10 @@ it.each(['oom_killed', 'fine'])('the page of a growing pod gives its step once: 
   const answers = {
     'pods/default/checkout-1': { ...pod, verdict: { ...pod.verdict, state }, explanation },
     'kills?*': { kills: [], caveats: [], lead: { reason: 'once.', cause: 'Its limit.', fix: note } },
-    'workloads?*': { advice: { step: 'Keeps growing', note, answers: null, requestBytes: null } },
+    'workloads?*': {
+      workloads: [],
+      advice: { step: 'Keeps growing', note, answers: null, requestBytes: null },
+    },
   };
   for (const [path, json] of Object.entries(answers))
     await page.route(`**/api/v1/${path}`, (route) => route.fulfill({ json }));

@@ -156,6 +156,7 @@ export const poolList = z
       .extend({
         workloads: z.int().describe('All workloads with pods.'),
         savings: savingRows,
+        decisions: z.int().describe('Workloads with an open decision.'),
         headline: z.string().describe('The totals, for people.'),
       })
       .nullable()

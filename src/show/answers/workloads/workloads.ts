@@ -10,7 +10,7 @@ import { countedPods } from '../../../explain/sizing/counted-pods.ts';
 import { dailyPeaksOf } from '../../../explain/sizing/day-row.ts';
 import { exceptionText } from '../../../explain/sizing/exceptions.ts';
 import { limitToRaise } from '../../../explain/sizing/limit-to-raise.ts';
-import { decidingPeakOf, lastRunText } from '../../../explain/sizing/look-back-text.ts';
+import { coveredDays, decidingPeakOf, lastRunText } from '../../../explain/sizing/look-back-text.ts';
 import { advisedTotalBytes, type PlanEntry } from '../../../explain/sizing/plan-entry.ts';
 import { abstentionText, confidences } from '../../../explain/sizing/recommendation.ts';
 import { planTotalsOf } from '../../../plan/review/plan-totals.ts';
@@ -23,7 +23,7 @@ import { urgencyOf } from '../../../plan/review/workload-findings.ts';
 import { noFacts } from '../../../plan/review/workload-sizing.ts';
 import { familyNameOf } from '../../../rank/cluster/names/generated-name.ts';
 import { ownerNameOf } from '../../../rank/cluster/names/role.ts';
-import type { PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
+import { type PlanRow, savingsOf } from '../../../rank/cluster/workloads/plan-row.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import { ownerKeyText, workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { RankedPod } from '../../../rank/ranking/ranked-node.ts';
@@ -47,7 +47,7 @@ import {
   totalsFields,
 } from './plan.ts';
 import { requestAdvice } from './request-advice.ts';
-import { type WorkloadFilter, workloadFilter } from './workload-filter.ts';
+import { isInSubset, type Subset, type WorkloadFilter, workloadFilter } from './workload-filter.ts';
 import { rankCaveats, standingRow } from './workload-ratios.ts';
 
 const ratioCondition = z.enum(['over_request', 'far_below_request']);
@@ -141,6 +141,10 @@ const workloadRow = z.object({
     .describe(
       'Each day of the look-back, oldest first. Only with the parameter workload, and if its earlier weeks were read.',
     ),
+  coveredDays: z
+    .int()
+    .optional()
+    .describe('The days that its lower request covers. Only if it has unused memory.'),
   ...sharedRow.shape,
 });
 export type WorkloadRow = z.infer<typeof workloadRow>;
@@ -197,11 +201,12 @@ export type WorkloadPeaks = z.infer<typeof workloadPeaks>;
 interface WorkloadChoice extends WorkloadFilter {
   readonly workload?: string | undefined;
   readonly include?: 'idle' | undefined;
+  readonly only?: Subset | undefined;
 }
 
 export function workloadListOf(
   snapshot: Snapshot,
-  { workload: name, include, ...filter }: WorkloadChoice,
+  { workload: name, include, only, ...filter }: WorkloadChoice,
   conditionOf?: ConditionLookup,
 ): Unwritten<WorkloadList> {
   const { cluster, namespace } = filter;
@@ -221,10 +226,18 @@ export function workloadListOf(
     ({ pods }) => pods.some(({ pod }) => pod.workload.name === name),
     ({ summary: { family } }) => !!family && family.name === familyNameOf({ ...family, name: name ?? '' }),
   ];
-  const chosen = inScope.filter(matches.find((one) => inScope.some(one)) ?? (() => false));
+  const named = inScope.filter(matches.find((one) => inScope.some(one)) ?? (() => false));
   const entryOf = ({ workload }: WorkloadSummary): PlanEntry | undefined =>
     snapshot.plan?.get(workloadKeyText(workload));
   const rowOf = ({ workload }: WorkloadSummary): PlanRow => rowIn(snapshot, workload, cluster ?? undefined);
+  const plannedFields = (summary: WorkloadSummary) => ({
+    ...planFields(entryOf(summary)),
+    ...busierFields(entryOf(summary)),
+    ...rowFields(rowOf(summary), entryOf(summary)),
+    ...decisionField(decisionIn(snapshot, summary)),
+    ...(savingsOf(rowOf(summary)).length > 0 && { coveredDays: coveredDays(summary) }),
+  });
+  const chosen = named.filter(({ summary }) => !only || isInSubset(only, plannedFields(summary)));
   const workloads = chosen.map(({ summary, findings, amounts, pods }: Reviewed) => ({
     ...workloadFigures(summary, snapshot),
     ...standingFields(summary, pods, snapshot),
@@ -239,10 +252,7 @@ export function workloadListOf(
     changeBytes: amounts.changeBytes ?? undefined,
     exception: exceptionText(summary),
     alertCondition: conditionOf?.(summary),
-    ...planFields(entryOf(summary)),
-    ...busierFields(entryOf(summary)),
-    ...rowFields(rowOf(summary), entryOf(summary)),
-    ...decisionField(decisionIn(snapshot, summary)),
+    ...plannedFields(summary),
     ...(name !== undefined && summary.lookBack?.row && { dailyPeaks: dailyPeaksOf(summary) }),
   }));
   // The runs of a family have its status and its patch, but only the family has a row.
@@ -345,7 +355,9 @@ function runAmounts({ changeBytes, ...amounts }: WorkloadAmounts, share: number)
 /** The CSV has a header, and leaves unknown numbers empty. `cluster` is a column only if a cluster label is configured. */
 export function workloadsCsv(rows: readonly Unwritten<WorkloadRow>[], { hasClusterLabel }: Snapshot): string {
   const columns = Object.keys(workloadRow.shape).filter(
-    (column) => !['decision', 'dailyPeaks'].includes(column) && (hasClusterLabel || column !== 'cluster'),
+    (column) =>
+      !['decision', 'dailyPeaks', 'coveredDays'].includes(column) &&
+      (hasClusterLabel || column !== 'cluster'),
   );
   // Spreadsheets would run names that start with = or @ as formulas.
   const texts = rows.map((row) => ({ ...row, findings: row.findings.map(({ title }) => title).join('; ') }));

@@ -75,7 +75,7 @@ export function reviewBlocks(report: Report, command: string | undefined, layout
 
 /** A step that doesn't fit next to its row goes below it. */
 function savingLines(report: Report, layout: Layout): Block {
-  const table = savingTable(savingRowsIn(report));
+  const table = savingTable(savingRowsIn(report), 'review');
   if (table === undefined) return [];
   const rows = table.rows.map((row) => ({
     ...row,

@@ -1,3 +1,4 @@
+import { decisionIn } from '../../../explain/decisions/decide.ts';
 import { planHeadline, planTotalsOf } from '../../../plan/review/plan-totals.ts';
 import { savingRowsOf } from '../../../plan/review/saving-table.ts';
 import { isRunOfFamily } from '../../../rank/ranking/workload-size.ts';
@@ -34,6 +35,7 @@ export const listPools = operation({
         ...totalsFields(totals),
         workloads: rows.length,
         savings: savingFields(savingRowsOf(rows)),
+        decisions: inCluster.filter((summary) => decisionIn(snapshot, summary)).length,
         headline: planHeadline(totals, rows.length),
       },
     };

@@ -4,7 +4,7 @@ import { readableBytes } from '../../../base/foundation/byte-text.ts';
 import { describeError, NotFoundError, UsageError } from '../../../base/foundation/errors.ts';
 import { finishInTurns } from '../../../base/foundation/steps.ts';
 import { sentences } from '../../../base/foundation/words.ts';
-import { chooseWorkloads, type ScopedReview } from '../../../plan/review/choice.ts';
+import { chooseWorkloads, type ReviewChoice, type ScopedReview } from '../../../plan/review/choice.ts';
 import { planPatchSet } from '../../../plan/review/patch-set.ts';
 import { reviewCapacity } from '../../../plan/review/review.ts';
 import { sizingSettings } from '../../../plan/review/sizing-settings.ts';
@@ -12,6 +12,7 @@ import { fileNameIn } from '../../../rank/cluster/names/names.ts';
 import type { WorkloadKey } from '../../../rank/cluster/pods/pod.ts';
 import type { PlanRow } from '../../../rank/cluster/workloads/plan-row.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
+import { workloadKeyText } from '../../../rank/cluster/workloads/workload.ts';
 import type { Backend } from '../../../rank/inputs/queries/ask-in-parts.ts';
 import { inCluster } from '../../../rank/inputs/queries/scope.ts';
 import { partOf } from '../../../rank/ranking/one-cluster.ts';
@@ -26,6 +27,8 @@ import { readReviewFacts } from '../../../sources/review/review.ts';
 import { selectionOf } from '../../../sources/workloads/other-clusters.ts';
 import { readSharers } from '../../../sources/workloads/shared-cuts.ts';
 import { rowIn } from '../../answers/workloads/plan.ts';
+import { type Subset, subsetName } from '../../answers/workloads/workload-filter.ts';
+import { workloadListOf } from '../../answers/workloads/workloads.ts';
 import { patchSections } from '../../report/patch.ts';
 import { patchFile } from '../../report/patch-file.ts';
 import { plannedTotals } from '../../report/scope.ts';
@@ -49,11 +52,12 @@ interface Download {
   readonly kind?: string | undefined;
   readonly team?: string | undefined;
   readonly search?: string | undefined;
+  readonly only?: Subset | undefined;
 }
 
 /** @throws HttpProblem 503 until the history is read and if a query fails, UsageError, NotFoundError, BusyError, PrometheusError */
 export async function reviewDownload(wanted: Download, deps: ApiDeps): Promise<File> {
-  const { format, cluster, namespace, kind, team, search } = wanted;
+  const { format, cluster, namespace, kind, team, search, only } = wanted;
   const snapshot = snapshotOf(deps);
   if (!isHistoryKnown(snapshot))
     throw new HttpProblem(
@@ -62,7 +66,7 @@ export async function reviewDownload(wanted: Download, deps: ApiDeps): Promise<F
       `${historyProgress(knownWindowCoverage(snapshot))}; try again in a few minutes`,
     );
   const text = await deps.past.ask(
-    JSON.stringify(['review', snapshot.evaluatedAtMs, format, cluster, namespace, kind, team, search]),
+    JSON.stringify(['review', snapshot.evaluatedAtMs, format, cluster, namespace, kind, team, search, only]),
     ({ client, scope }) =>
       writeReview(wanted, deps, { client, scope: inCluster(scope, reviewedCluster(wanted)) }),
   );
@@ -102,6 +106,7 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
     findings: [],
     teams: wanted.team ? [wanted.team] : [],
     search: wanted.search,
+    subset: wanted.only && subsetOf(whole, wanted.only, cluster),
     teamOf: hasTeams ? (workload: WorkloadKey) => teamOf(snapshot, workload) : undefined,
     sort: 'danger',
     top: undefined,
@@ -134,6 +139,20 @@ async function writeReview(wanted: Download, deps: ApiDeps, backend: Backend): P
 function withoutPartialPools(snapshot: Snapshot): Snapshot {
   const { capacity, ...rest } = snapshot;
   return capacity?.some(({ busiest, historyFailure }) => !busiest && historyFailure) ? rest : snapshot;
+}
+
+/** The service's plan decides, because a download must hold the workloads that the page lists. */
+function subsetOf(snapshot: Snapshot, only: Subset, cluster: string | undefined): ReviewChoice['subset'] {
+  const { workloads } = workloadListOf(snapshot, { only, cluster, include: 'idle' });
+  const keys = workloads.map((row) =>
+    workloadKeyText({
+      cluster: row.cluster,
+      namespace: row.namespace,
+      kind: row.workloadKind,
+      name: row.workload,
+    }),
+  );
+  return { name: subsetName(only), keys: new Set(keys) };
 }
 
 /** The report of one cluster reviews no other, so the service's plan says which are busier. */

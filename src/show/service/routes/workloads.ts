@@ -13,7 +13,7 @@ import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import type { WorkloadSummary } from '../../../rank/ranking/workload-size.ts';
 import { clusterParameter, name, podPath, type Unwritten } from '../../answers/schema.ts';
 import { type RequestAdvice, requestAdviceOf } from '../../answers/workloads/request-advice.ts';
-import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
+import { subsets, workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import { waitingText } from '../../answers/workloads/workload-lead.ts';
 import { workloadRatios, workloadRatiosOf } from '../../answers/workloads/workload-ratios.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
@@ -70,6 +70,12 @@ export const listWorkloads = operation({
       .literal('idle')
       .optional()
       .describe('Also list the workloads that have no pod now, and a family in place of its runs.'),
+    only: z
+      .enum(subsets)
+      .optional()
+      .describe(
+        'Only the workloads with an open decision, or those of one row in the table of unused memory.',
+      ),
     format: z
       .enum(['json', 'csv', 'html', 'patch'])
       .default('json')
@@ -130,7 +136,8 @@ function adviceFor(summary: WorkloadSummary, snapshot: Snapshot): Unwritten<Requ
   const head = comments.length > 0 ? patchFile(comments, []) : '';
   return {
     ...advice,
-    note: withCache(advice.note),
+    // The note of a question has only its answers, and the cache is one of its facts.
+    ...(advice.isQuestion ? { why: withCache(advice.why) } : { note: withCache(advice.note) }),
     yaml: patchJson && `${head}${yamlText(JSON.parse(patchJson))}`,
   };
 }

@@ -4,10 +4,12 @@ import { teamColumns, teamTitle } from '../../answers/pools/team-table.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
 import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
+import { DecisionsLink } from '../parts/decision.tsx';
 import { Download } from '../parts/download.tsx';
 import { Answer, Notice, PageHead } from '../parts/layout.tsx';
 import { Pools } from '../parts/pools.tsx';
 import { Savings } from '../parts/savings.tsx';
+import { ShortHistory } from '../parts/short-history.tsx';
 import { Teams } from '../parts/teams.tsx';
 import { type WorkloadGroup, workloadGroups } from '../parts/workload-totals.ts';
 
@@ -33,8 +35,12 @@ export function CapacityPage({ address }: { readonly address: Address }): JSX.El
             <>
               {summary && <p class="lead">{summary}</p>}
               <Pools clusters={capacity} nodesAddress={nodesAddress} />
-              {plan && <p class="lead">{plan.headline}</p>}
-              {plan && <Savings rows={plan.savings} />}
+              {plan && (
+                <p class="lead">
+                  {plan.headline} <DecisionsLink total={plan.decisions} cluster={cluster} />
+                </p>
+              )}
+              {plan && <Savings rows={plan.savings} scope={{ cluster }} />}
             </>
           ) : (
             <Notice title="No pools">
@@ -70,12 +76,15 @@ function TeamTotals({
     );
   }
   return (
-    <Teams
-      title={teamTitle(hasTeams)}
-      columns={teamColumns(hasTeams)}
-      rows={workloadGroups(workloads, hasTeams)}
-      addressOf={addressOf}
-    />
+    <>
+      <ShortHistory rows={workloads} />
+      <Teams
+        title={teamTitle(hasTeams)}
+        columns={teamColumns(hasTeams)}
+        rows={workloadGroups(workloads, hasTeams)}
+        addressOf={addressOf}
+      />
+    </>
   );
 }
 

@@ -1,7 +1,7 @@
 /**
  * The overview's section on requests: a line each on pods, workloads and capacity, then the workloads with the highest ratios.
  */
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { sentences } from '../../../base/foundation/words.ts';
 import { noEffectText } from '../../../explain/advice/words/no-threshold.ts';
 import { unlistedText } from '../../../explain/advice/words/ratio-wording.ts';
@@ -12,6 +12,7 @@ import type { PoolList } from '../../answers/pools/pools.ts';
 import type { WorkloadRatioRow, WorkloadRatios } from '../../answers/workloads/workload-ratios.ts';
 import { apiPath, formatAddress, viewAddress } from '../address.ts';
 import { bytesText } from '../parts/amount.tsx';
+import { DecisionsLink } from '../parts/decision.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { type Resource, useResource } from '../service.tsx';
@@ -36,9 +37,14 @@ function podsLine(nodes: RequestsProps['nodes']): string {
   );
 }
 
-function planLine({ data, error }: Resource<PoolList>): string {
+function planLine({ data, error }: Resource<PoolList>, cluster: string | null): ComponentChildren {
   if (data === undefined && error === undefined) return '…';
-  return data?.plan?.headline ?? 'The requests to change are not known yet.';
+  if (!data?.plan) return 'The requests to change are not known yet.';
+  return (
+    <>
+      {data.plan.headline} <DecisionsLink total={data.plan.decisions} cluster={cluster} />
+    </>
+  );
 }
 
 function capacityLine({ data, error }: Resource<PoolList>): string {
@@ -100,7 +106,7 @@ export function OverviewRequests({ cluster, nodes }: RequestsProps): JSX.Element
   const group = podsOverRequest(nodes) > 0 ? 'exceeds_request' : null;
   const lines = [
     ['Pods', podsLine(nodes), formatAddress(['pods'], { cluster, group })],
-    ['Workloads', planLine(pools), viewAddress('workloads', { cluster })],
+    ['Workloads', planLine(pools, cluster), viewAddress('workloads', { cluster })],
     ['Capacity', capacityLine(pools), viewAddress('capacity', { cluster })],
   ] as const;
   return (

@@ -15,6 +15,7 @@ import { type Address, apiPath, formatAddress, viewAddress } from '../address.ts
 import { CommandStep } from '../parts/actions.tsx';
 import { priorityText } from '../parts/amount.tsx';
 import { ContainerUses } from '../parts/container-use.tsx';
+import { DecisionMark } from '../parts/decision.tsx';
 import { EvictionNotice, useEvictions } from '../parts/evicted-pods.tsx';
 import { KilledPod, Kills, LastKill } from '../parts/kills.tsx';
 import { Answer, Card, Facts, Fold, Notice, PageHead, sentence } from '../parts/layout.tsx';
@@ -22,6 +23,7 @@ import { NodeLink } from '../parts/names.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { Queue } from '../parts/queue.tsx';
 import { dangerQueue } from '../parts/queue-layout.ts';
+import { ShortHistory } from '../parts/short-history.tsx';
 import { TimePicker } from '../parts/time.tsx';
 import { isLoading, ProblemError, useHistoryKnown, useResource } from '../service.tsx';
 import { MemoryOrder, type PodProps, shortageAddress } from './pod-order.tsx';
@@ -163,7 +165,7 @@ function Lead({ pod, children }: Pick<PodProps, 'pod'> & { readonly children: Co
       ))}
       {limitActions.length === 0 && whyNoRequest !== null && !isSaid && <p>{whyNoRequest}</p>}
       {step && <CommandStep step={step} />}
-      {verdict !== null && limitActions.length === 0 && <RequestAdvice pod={pod} />}
+      {verdict !== null && <RequestAdvice pod={pod} />}
     </section>
   );
 }
@@ -177,7 +179,17 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
     apiPath(['workloads'], { cluster, namespace, kind, workload: name }),
   );
   if (data === undefined) return null;
-  const { advice } = data;
+  const {
+    advice,
+    workloads: [row],
+  } = data;
+  const address = formatAddress(['workloads', namespace, name], { cluster, kind });
+  const question = row?.decision && (
+    <p>
+      <DecisionMark /> For its workload: <a href={address}>{row.decision.question}</a>
+    </p>
+  );
+  if (pod.limitActions.length > 0) return question;
   const { change } = explanation.counterfactuals.find((one) => one.kind === 'request') ?? {};
   const ownBytes = leadingStep(pod)?.kind === 'set_memory' && change?.requestBytes;
   const needsPriority = explanation.whyNoRequest !== null && change?.priority !== undefined;
@@ -187,15 +199,14 @@ function RequestAdvice({ pod }: Pick<PodProps, 'pod'>): ComponentChildren {
   return (
     <>
       {needsPriority && <RequestWithPriority pod={pod} />}
-      {advice && (
+      {question}
+      {advice && !advice.isQuestion && (
         <p>
           {needsPriority ? 'For ordinary days, the review' : 'The review'} of its workload{' '}
           {goesFurther ? 'advises more than this step:' : 'says:'}{' '}
-          <a href={formatAddress(['workloads', namespace, name], { cluster, kind })}>
-            {goesFurther ? 'see its change' : advice.step}
-          </a>
-          .
-          {!advice.isQuestion && advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}
+          <a href={address}>{goesFurther ? 'see its change' : advice.step}</a>.
+          {advice.note && advice.note !== explanation.whyNoRequest && ` ${advice.note}`}{' '}
+          <ShortHistory rows={data.workloads} />
         </p>
       )}
       {requestBytes && explanation.distance.bytes !== null && (

@@ -9,6 +9,7 @@ import { formatAddress } from '../address.ts';
 import { AlertMark } from '../parts/alert-mark.tsx';
 import { Bytes, Unknown } from '../parts/amount.tsx';
 import { UsageBar } from '../parts/bars.tsx';
+import { DecisionMark } from '../parts/decision.tsx';
 import { sentence } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { bytesColumn, type Column } from '../parts/table.tsx';
@@ -70,7 +71,9 @@ function sharingText(row: PlanRow, busier = 'other clusters'): string | false {
 
 /** The status in the plan with its reason, then the findings. Growth is both a status and a finding, and is shown once. */
 function Status({ row }: { readonly row: WorkloadRow }) {
-  const { statusNote, requestBytes, findings } = row;
+  const { decision, requestBytes, findings } = row;
+  // The workload's page has the answers, so a note with the whole decision is left out.
+  const statusNote = decision && row.statusNote?.includes(decision.question) ? null : row.statusNote;
   const planned = planRowOf(row);
   const { own, patch = own } = planned;
   const status = row.status ?? (patch ? 'ready' : null);
@@ -78,7 +81,7 @@ function Status({ row }: { readonly row: WorkloadRow }) {
   const note = growth ? `${growth.numbers}. ${capitalized(growth.remedy)}` : statusNote;
   const notes = sentences(
     note !== null && sentence(noteWithCommand(note).replace(/\.$/, '')),
-    beyondPatchText(row),
+    beyondPatchText({ ...row, statusNote }),
     sharingText(planned, row.busierCluster) || row.busierClusterNote,
   );
   const others = findings.filter((finding) => finding !== growth);
@@ -90,6 +93,11 @@ function Status({ row }: { readonly row: WorkloadRow }) {
             {statusName({ status, changeBytes: (patch?.requestBytes ?? Infinity) - (requestBytes ?? 0) })}
           </strong>
           <span class="small">{notes.join(' ')}</span>
+        </div>
+      )}
+      {decision && (
+        <div>
+          <DecisionMark /> {decision.question}
         </div>
       )}
       {status !== 'unsafe' && !(growth && others.length === 0) && (

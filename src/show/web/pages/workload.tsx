@@ -24,11 +24,14 @@ import { apiPath, formatAddress } from '../address.ts';
 import { CommandStep } from '../parts/actions.tsx';
 import { AlertMark, conditionText } from '../parts/alert-mark.tsx';
 import { useCluster } from '../parts/cluster-choice.tsx';
+import { DayChart } from '../parts/day-chart.tsx';
+import { DecisionCard } from '../parts/decision.tsx';
 import { KillTable, KillVerdict } from '../parts/kills.tsx';
-import { Answer, Card, Facts, Notice, PageHead, Sentences, sentence } from '../parts/layout.tsx';
+import { Answer, Card, Facts, Fold, Notice, PageHead, Sentences, sentence } from '../parts/layout.tsx';
 import { WorkloadLink } from '../parts/names.tsx';
 import { PeakChart } from '../parts/peak-chart.tsx';
 import { AdviceDetails } from '../parts/request-advice.tsx';
+import { ShortHistory } from '../parts/short-history.tsx';
 import { Table } from '../parts/table.tsx';
 import { periodOfKills } from '../parts/week.ts';
 import { isLoading, type Resource, useResource, useService } from '../service.tsx';
@@ -149,7 +152,7 @@ function ToFamily({ row }: { readonly row: WorkloadRow }): null {
 
 function Workload({
   row,
-  advice,
+  advice: given,
   nearLimit,
   kills,
   clusters,
@@ -162,7 +165,10 @@ function Workload({
 }): ComponentChildren {
   const killed = kills.data;
   const served = useService().status?.data;
-  const { cluster, namespace } = row;
+  const { cluster, namespace, decision } = row;
+  // The decision's card replaces advice that is only a question.
+  const isQuestion = !!given?.isQuestion;
+  const advice = isQuestion ? undefined : given;
   const podFilter = { cluster, namespace, workload: `${row.workloadKind}/${row.workload}` };
   const { data: list, error } = useResource<PodList>(
     'pods',
@@ -173,33 +179,70 @@ function Workload({
     'its limits',
     killed?.lead && first && apiPath(['pods', namespace, first], { cluster }),
   );
-  const step = explained.data?.limitActions[0];
+  // The answers of a decision about the limit have its step.
+  const isLimitAsked = decision?.kind === 'limit';
+  const step = isLimitAsked ? undefined : explained.data?.limitActions[0];
   // The step after a kill depends on the limits of its first pod.
   const isStepLoading = killed?.lead !== undefined && (first ? isLoading(explained) : !list && !error);
   const flagText = killFixFlagText(row);
   const details = (
     <>
-      {step ? <CommandStep step={step} /> : advice && <AdviceDetails advice={advice} />}
+      {step ? (
+        <CommandStep step={step} />
+      ) : (
+        advice && <AdviceDetails advice={isLimitAsked ? { ...advice, note: null, yaml: null } : advice} />
+      )}
       {row.confidence === 'low' && !step && advice?.requestBytes && (
         <p>{sentence(lowConfidenceText(row.observedHours ?? 0))}</p>
+      )}
+      {isLimitAsked && advice?.yaml && (
+        <Fold title="This change as YAML" isFolded>
+          <AdviceDetails advice={{ ...advice, why: null, note: null }} />
+        </Fold>
       )}
       {flagText && <p class="minor">{flagText}</p>}
     </>
   );
-  // A question for the owner already names the peak and the step, so neither is repeated.
-  const isQuestion = !step && !!advice?.isQuestion;
   const usage = sentences(
-    !isQuestion && !!served && usageText(row, periodSeconds(served)),
-    !advice && smallChangeText(row),
+    // The facts of a question about the window already name its peak.
+    (!isQuestion || decision?.kind === 'earlier_peak') && !!served && usageText(row, periodSeconds(served)),
+    !given && smallChangeText(row),
     smallerPodText(row),
     nearLimit,
   ).join(' ');
-  const change = advice && !isQuestion && (!step || row.status === 'ready') && `${advice.step}.`;
+  const change = advice && ((!step && !isLimitAsked) || row.status === 'ready') && `${advice.step}.`;
   // A container is killed at its own limit, which the sum over several containers would contradict.
   const isLimitDrawn = !killed?.lead || explained.data?.containers?.length === 1;
   // The static pods of a node are different programs, so they share neither a peak nor a request.
   const isStatic = row.workloadKind === 'Node';
   const killTimesMs = killed?.kills.map(({ time }) => Date.parse(time ?? '')) ?? [];
+  const alert = row.alertCondition && (
+    <p>
+      <AlertMark condition={row.alertCondition} /> {conditionText(row.alertCondition)}
+    </p>
+  );
+  const isTold = !isQuestion && (decision?.kind === 'growth' || (isLimitAsked && !!killed?.lead));
+  const facts = sentences(
+    isQuestion && !killed?.lead && usage,
+    isQuestion ? (given?.why ?? undefined) : !isTold && decision?.facts.join(' '),
+  ).join(' ');
+  const cutBytes =
+    (advice?.requestBytes ?? Infinity) < (row.requestBytes ?? 0) ? advice?.requestBytes : undefined;
+  const heldBytes = decision?.kind === 'earlier_peak' ? decision.answers[1]?.requestBytes : undefined;
+  const lowerBytes = cutBytes ?? heldBytes;
+  const days = lowerBytes && (
+    <>
+      {row.dailyPeaks && (
+        <DayChart
+          days={row.dailyPeaks}
+          requestBytes={row.requestBytes ?? undefined}
+          advisedBytes={lowerBytes}
+          advisedName={cutBytes ? undefined : 'without that peak'}
+        />
+      )}
+      <ShortHistory rows={[row]} said={advice?.why} />
+    </>
+  );
   return (
     <>
       {(isLoading(kills) && row.oomKills !== 0) || isStepLoading ? (
@@ -211,7 +254,7 @@ function Workload({
           </section>
         )
       ) : killed?.lead ? (
-        <KillVerdict lead={isQuestion ? { ...killed.lead, fix: `${advice.step}.` } : killed.lead}>
+        <KillVerdict lead={isQuestion ? { ...killed.lead, fix: `${given?.step}.` } : killed.lead}>
           {(usage || change) && (
             <p>
               {usage} {change}
@@ -220,19 +263,24 @@ function Workload({
           {details}
         </KillVerdict>
       ) : (
-        <section
-          class={`card verdict tone-${(row.peakBytes ?? 0) > (row.requestBytes ?? Infinity) ? 'tight' : 'system'}`}
-          aria-label="Verdict"
-        >
-          <h2 class="headline">{advice?.step ?? noStepText(row)}</h2>
-          {usage && <p>{usage}</p>}
-          {row.alertCondition && (
-            <p>
-              <AlertMark condition={row.alertCondition} /> {conditionText(row.alertCondition)}
-            </p>
-          )}
-          {details}
-        </section>
+        !isQuestion && (
+          <section
+            class={`card verdict tone-${(row.peakBytes ?? 0) > (row.requestBytes ?? Infinity) ? 'tight' : 'system'}`}
+            aria-label="Verdict"
+          >
+            <h2 class="headline">{advice?.step ?? noStepText(row)}</h2>
+            {usage && <p>{usage}</p>}
+            {alert}
+            {details}
+          </section>
+        )
+      )}
+      {decision && (
+        <DecisionCard decision={decision}>
+          {facts && <p>{facts}</p>}
+          {isQuestion && !killed?.lead && alert}
+          {heldBytes && days}
+        </DecisionCard>
       )}
       <WorkloadTroubles row={row} />
       {row.replicas > 0 && (
@@ -250,6 +298,7 @@ function Workload({
           {row.qosClass && ` The QoS class of its last pod was ${row.qosClass}.`}
         </p>
       )}
+      {!heldBytes && days && (row.dailyPeaks ? <Card title="Highest pod of each day">{days}</Card> : days)}
       {!isStatic && (
         <Card title="Highest pod of each hour">
           <Answer
@@ -261,7 +310,6 @@ function Workload({
                 {...week}
                 limitBytes={isLimitDrawn ? (week.limitBytes ?? undefined) : undefined}
                 advisedBytes={advice?.requestBytes ?? undefined}
-                earlierBytes={row.earlierPeakBytes}
                 killTimesMs={killTimesMs}
               />
             )}

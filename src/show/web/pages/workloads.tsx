@@ -1,17 +1,26 @@
 import { useEffect, useState } from 'preact/hooks';
-import { count } from '../../../base/foundation/words.ts';
+import { sortBy } from '../../../base/foundation/sort.ts';
+import { capitalized, count } from '../../../base/foundation/words.ts';
 import { separateText } from '../../../plan/review/plan-totals.ts';
 import { totalsOf, withPlan } from '../../../plan/review/totals.ts';
 import type { EvictionList } from '../../answers/incidents/past.ts';
-import { workloadFilter } from '../../answers/workloads/workload-filter.ts';
+import { isInSubset, subsetName, subsets, workloadFilter } from '../../answers/workloads/workload-filter.ts';
 import type { WorkloadList } from '../../answers/workloads/workloads.ts';
-import { type Address, apiPath, type Scope, viewAddress, withParameters } from '../address.ts';
+import {
+  type Address,
+  apiPath,
+  replaceParameters,
+  type Scope,
+  viewAddress,
+  withParameters,
+} from '../address.ts';
 import { ClusterField, useCluster } from '../parts/cluster-choice.tsx';
 import { Download } from '../parts/download.tsx';
-import { NameFilter, SearchField } from '../parts/fields.tsx';
+import { NameFilter, SearchField, SelectField } from '../parts/fields.tsx';
 import { TotalFigures } from '../parts/figure.tsx';
-import { Answer, Card, PageHead } from '../parts/layout.tsx';
+import { Answer, Card, Notice, PageHead } from '../parts/layout.tsx';
 import { SortedTable } from '../parts/long-table.tsx';
+import { ShortHistory } from '../parts/short-history.tsx';
 import { UnknownNamespace } from '../parts/unknown-namespace.tsx';
 import { weekDays } from '../parts/week.ts';
 import { inReviewOrder } from '../parts/workload-order.ts';
@@ -55,25 +64,35 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
     apiPath(['evictions'], { since: `${weekDays}d`, cluster }),
     { version: list.evaluatedAt.slice(0, 'YYYY-MM-DDTHH'.length) },
   );
-  const isOrderOpen = given('sort') === '' && isLoading(evicted);
+  const only = subsets.find((subset) => subset === given('only'));
+  const isOrderOpen = given('sort') === '' && only !== 'decisions' && isLoading(evicted);
   const isLate = useElapsed(orderWaitMs);
   const filter = { cluster, namespace, kind, team, search: search.trim() };
   const isChosen = workloadFilter(filter);
-  const rows = inReviewOrder(list.workloads, evicted.data?.evictions ?? []).filter((row) =>
-    isChosen(
-      { cluster: row.cluster, namespace: row.namespace, kind: row.workloadKind, name: row.workload },
-      row.team,
-    ),
+  const ordered =
+    only === 'decisions'
+      ? sortBy(list.workloads, ({ decision }) => decision?.effectBytes, { isDescending: true })
+      : inReviewOrder(list.workloads, evicted.data?.evictions ?? []);
+  const rows = ordered.filter(
+    (row) =>
+      (!only || isInSubset(only, row)) &&
+      isChosen(
+        { cluster: row.cluster, namespace: row.namespace, kind: row.workloadKind, name: row.workload },
+        row.team,
+      ),
   );
-  const pathOf = (format: string): string => apiPath(['workloads'], { format, include: 'idle', ...filter });
+  const pathOf = (format: string): string =>
+    apiPath(['workloads'], { format, include: 'idle', only, ...filter });
   const hasPlan = list.plan !== null;
   const plan = hasPlan ? planOfRows(rows) : undefined;
   const separate = plan && separateText(plan);
+  const offered = subsets.filter((one) => one === only || list.workloads.some((row) => isInSubset(one, row)));
   const idle = rows.filter(({ replicas }) => replicas === 0).length;
   return (
     <>
       <UnknownNamespace address={address} workloads={list.workloads} />
       {rows.length > 0 && <TotalFigures totals={withPlan(totalsOf(rows), plan)} isPlan={hasPlan} />}
+      {only && !hasPlan && <Notice>The service has no plan yet, so this list may be incomplete.</Notice>}
       {separate && <p>{separate}</p>}
       <Exceptions rows={rows} unused={list.unusedExceptions} />
       <div class="toolbar">
@@ -84,6 +103,17 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         )}
         <NameFilter address={address} parameter="namespace" names={column('namespace')} />
         <NameFilter address={address} parameter="kind" names={column('workloadKind')} />
+        {offered.length > 0 && (
+          <SelectField
+            label="State"
+            value={only ?? ''}
+            options={[
+              ['', 'All states'],
+              ...offered.map((one) => [one, capitalized(subsetName(one))] as const),
+            ]}
+            onChange={(one) => replaceParameters(address, { only: one })}
+          />
+        )}
         <Download label="Download CSV" path={pathOf('csv')} file="workloads.csv" />
         <Download label="Download report" path={pathOf('html')} file="review.html" />
         <Download label="Download patches" path={pathOf('patch')} file="memory.yaml" />
@@ -93,8 +123,7 @@ function Workloads({ list, address }: { readonly list: WorkloadList; readonly ad
         </p>
       </div>
       <p class="minor">
-        The new request is what the patch sets, as the total of one pod. Open a workload for the amount of
-        each container.
+        The new request is what the patch sets, as the total of one pod. <ShortHistory rows={rows} />
       </p>
       {(!isOrderOpen || isLate) && (
         <SortedTable label="Workloads" address={address} columns={workloadColumns} rows={rows} />

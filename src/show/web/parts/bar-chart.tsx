@@ -12,6 +12,7 @@ export function BarChart({
   line,
   limitBytes,
   advisedBytes,
+  advisedName = 'advised',
   earlierBytes,
   curve = [],
   isSolid,
@@ -29,6 +30,7 @@ export function BarChart({
   readonly limitBytes?: number | undefined;
   /** A third line shows the advised request. */
   readonly advisedBytes?: number | undefined;
+  readonly advisedName?: string | undefined;
   /** A fourth line shows a peak from before the first step. */
   readonly earlierBytes?: number | undefined;
   /** A line with an amount for each step. It has a gap at an unknown amount. */
@@ -45,7 +47,7 @@ export function BarChart({
   const lines = [
     { style: 'main', bytes: line?.bytes, name: line?.text, format: scaleText },
     { style: 'limit', bytes: limitBytes, name: 'limit', format: scaleText },
-    { style: 'advised', bytes: advisedBytes, name: 'advised', format: formatMebibytes },
+    { style: 'advised', bytes: advisedBytes, name: advisedName, format: formatMebibytes },
     { style: 'earlier', bytes: earlierBytes, name: 'earlier peak', format: formatMebibytes },
   ].flatMap(({ style, bytes, name, format }) =>
     bytes === undefined ? [] : { style, bytes, text: `${name} ${format(bytes)}` },

@@ -10,12 +10,13 @@ interface DayChartProps {
   readonly days: readonly DailyPeak[];
   readonly requestBytes: number | undefined;
   readonly advisedBytes: number | undefined;
+  readonly advisedName?: string | undefined;
 }
 
 const mostMarks = 4;
 
 /** The peak of each day that a lower request covers, compared with the old and the new request. */
-export function DayChart({ days, requestBytes, advisedBytes }: DayChartProps): JSX.Element {
+export function DayChart({ days, requestBytes, advisedBytes, advisedName }: DayChartProps): JSX.Element {
   const counted = days.map(({ isSkipped, peakBytes }) => (isSkipped ? 0 : (peakBytes ?? 0)));
   const unread = days.filter(({ isRead }) => !isRead).length;
   const words = sentences(
@@ -33,6 +34,7 @@ export function DayChart({ days, requestBytes, advisedBytes }: DayChartProps): J
       }}
       line={requestBytes ? { bytes: requestBytes, text: 'request' } : undefined}
       advisedBytes={advisedBytes}
+      advisedName={advisedName}
       marks={days.map(({ date }, i) =>
         i % daysPerMark === 0 ? dayText(Date.parse(date) / dayMs) : undefined,
       )}

@@ -56,7 +56,7 @@ export function aboutLimit({ requestBytes }: KillFix, facts: DecisionFacts, cont
     facts: [`It had ${count(oomKills, 'OOM kill')}${amount}.`],
     yes: {
       ...requesting(requestBytes, facts, ', and raise the limit with it'),
-      risk: 'A leak would fill that limit too.',
+      risk: 'If its usage has no bound, it fills that limit too.',
       copy: patchCommand(['--raise-limits', '--patch'], facts, context),
     },
     no: {

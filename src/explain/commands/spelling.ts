@@ -114,12 +114,6 @@ export function reviewWords({ workloads, flag }: ReviewCommand, target: Target):
 const hasOptions = ({ kubectlFlags = [], ownFlags = [] }: Target): boolean =>
   kubectlFlags.length + ownFlags.length > 0;
 
-/** Names a review in the text of another one. If that one has options, the text says only what to add to it. */
-export function reviewInReview(command: ReviewCommand, target: Target): string {
-  const words = reviewWords(command, target);
-  return hasOptions(target) ? `this review with ${words.slice(2).join(' ')}` : words.join(' ');
-}
-
 /** Asks for a flag of the review. If the target has options, it names no whole command, because that would lack them. */
 export function reviewWithFlag(flag: string, target: Target): string {
   return hasOptions(target) ? `the review needs ${flag}` : `run kubectl evictrank review ${flag}`;

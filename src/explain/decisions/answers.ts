@@ -53,21 +53,27 @@ export function exception(change: Change, facts: DecisionFacts, { target }: Deci
     capBytes && capBytes >= (floorBytes ?? 0) && `cap: ${formatMebibytes(capBytes)}`,
     days.length > 0 && `skip: [${days.join(', ')}]`,
   ];
-  const ofCluster = known ? known.cluster : cluster;
+  // An entry for all clusters or namespaces stays for the others, because this answer is not theirs.
+  const isOwn = known?.workload.startsWith(`${namespace}/`) && known.cluster === cluster;
   const keys = [
-    `workload: ${known?.workload ?? `${namespace}/${name}`}`,
-    ofCluster && `cluster: ${JSON.stringify(ofCluster)}`,
+    `workload: ${isOwn ? known?.workload : `${namespace}/${name}`}`,
+    cluster && `cluster: ${JSON.stringify(cluster)}`,
     ...(isIgnored ? ['ignore: true'] : amounts),
     'reason: ""',
   ];
-  const verb = known ? "Replace the workload's entry" : 'Add the entry';
+  const verb = isOwn ? "Replace the workload's entry" : `Add the entry${known ? ' at the top' : ''}`;
+  const undo = isOwn && isIgnored ? ' Keep the old entry as a comment, to restore it later.' : '';
   const file = target?.settingsFile;
   const place = file
     ? `${verb} under review.exception in ${file}, with your reason.`
     : `${verb} under review.exception in a settings file, with your reason, and pass that file with --config.file.`;
   // A command that has a file doesn't run from the chart.
   const chart = file && target.ownFlags ? '' : ' In the Helm chart, that file is the value "config".';
-  return { kind: 'exception', text: `- {${keys.filter(Boolean).join(', ')}}`, place: `${place}${chart}` };
+  return {
+    kind: 'exception',
+    text: `- {${keys.filter(Boolean).join(', ')}}`,
+    place: `${place}${chart}${undo}`,
+  };
 }
 
 /** Roles and groups add a few characters to the names that Kubernetes allows. */

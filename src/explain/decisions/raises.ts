@@ -91,7 +91,11 @@ export function aboutLargeRaise(raise: LargeRaise, facts: DecisionFacts, context
       context,
     ),
     no: {
-      ...requesting(isCapped ? capBytes : requestBytes, facts, ', and set a memory limit'),
+      ...requesting(
+        isCapped ? capBytes : requestBytes,
+        facts,
+        ', and set a limit against a leak or a runaway',
+      ),
       risk: `Only a limit keeps it from filling its node.${isCapped ? '' : ` ${alertsEnd}`}`,
       copy: exception(isCapped ? { capBytes } : { isIgnored: true }, facts, context),
     },

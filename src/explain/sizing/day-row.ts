@@ -21,12 +21,11 @@ export function daysOf(
   const firstRead = hours.findIndex((bytes) => bytes >= 0);
   const length = placeOf(period.last) + 1;
   const dailyBytes = Array.from({ length }, () => unread);
-  // A job has no samples between its runs.
-  if (isInRuns && firstRead >= 0) dailyBytes.fill(0, placeOf(period.first + firstRead));
   for (let i = 0; i < hours.length; i++) {
     const [place, bytes] = [placeOf(period.first + i), hours[i] as number];
     if (bytes > (dailyBytes[place] as number)) dailyBytes[place] = Math.round(bytes);
   }
+  if (isInRuns) fillBetweenRuns(dailyBytes);
   const kills = all.flatMap(killsOf).filter(({ hour }) => hour >= period.first);
   const killsOn = (place: number): number =>
     kills.reduce((sum, { hour, count }) => (placeOf(hour) === place ? sum + count : sum), 0);
@@ -35,8 +34,27 @@ export function daysOf(
     dailyBytes,
     ...(kills.length > 0 && { dailyKills: dailyBytes.map((_, place) => killsOn(place)) }),
   };
-  const span = firstRead < 0 ? 0 : Math.round((hours.length - 1 - firstRead) / 24);
+  const firstHour = dailyBytes[0] === 0 ? 0 : firstRead;
+  const span = firstRead < 0 ? 0 : Math.round((hours.length - 1 - firstHour) / 24);
   return { days: Math.max(1, span - countGaps(row)), row };
+}
+
+/**
+ * A job has no samples between its runs, so those days count as read. A pause in which more than one run is missing may be a gap
+ * in the store, and stays unread.
+ */
+function fillBetweenRuns(dailyBytes: number[]): void {
+  const runs = dailyBytes.flatMap((bytes, place) => (bytes > 0 ? place : []));
+  const pauses = runs.slice(1).map((place, i) => place - (runs[i] as number));
+  const usual = pauses.toSorted((a, b) => a - b)[(pauses.length - 1) >> 1];
+  // A daily job may rest for a long weekend.
+  const longest = usual === undefined ? Infinity : Math.max(2 * usual, 4);
+  for (const [i, place] of runs.entries()) {
+    const next = runs[i + 1] ?? dailyBytes.length;
+    if (next - place <= longest) dailyBytes.fill(0, place + 1, next);
+  }
+  const [first = Infinity] = runs;
+  if (first <= (usual ?? 0)) dailyBytes.fill(0, 0, first);
 }
 
 /** The unread days after the first that was read. Today may have only just begun. */

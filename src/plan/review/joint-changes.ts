@@ -37,5 +37,5 @@ export function jointStep(change: ReviewPatch, { cuts, raises }: JointChange, re
   });
   const step = `run ${kubectl(words, review.pools ?? {})}`;
   if (raises.length === 0) return step;
-  return `if ${shortNamesOf(raises)} ${raises.length > 1 ? 'need their large raises' : 'needs its large raise'}, ${step}`;
+  return `if ${shortNamesOf(raises)} ${raises.length > 1 ? 'need their raises' : 'needs its raise'}, ${step}`;
 }

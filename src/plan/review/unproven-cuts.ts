@@ -21,7 +21,7 @@ export function unprovenCutsOf(
   settings: SizingSettings,
   lookBackMs: number,
 ): Pick<WorkloadReview, 'heldCut' | 'unprovenBytes'> {
-  const { recommendation, hourly, lookBack, workload, requestBytes: todayBytes = 0 } = review;
+  const { recommendation, hourly, lookBack, requestBytes: todayBytes = 0 } = review;
   const { abstention } = recommendation;
   const isHeld = abstention === undefined ? recommendation.setBy === 'earlier_peak' : abstention in lackTexts;
   if (
@@ -48,9 +48,7 @@ export function unprovenCutsOf(
   const provenBytes = wholeCutOf(review)?.requestBytes ?? todayBytes;
   if (cut.requestBytes >= provenBytes || isSmall(review, provenBytes, cut.requestBytes)) return {};
   const heldCut = {
-    workload,
     lookBack,
-    skippedDays: review.exception && (review.exception.skippedDays ?? []),
     endsAtMs: (lastDay + 1) * dayMs - 1 + lookBackMs,
     provenBytes,
     requestBytes: cut.requestBytes,

@@ -27,14 +27,15 @@ function marksQuery(scope: QueryScope, range: string): string {
   return `${marks} - ${highest('container_memory_cache')} or ${marks}`;
 }
 
-/** Only a workload with a lower request can get a lower limit, so only those are searched, by name. @throws PrometheusError */
+/** Searches by name for the workloads that may get a lower request, and so a lower limit. A flag can size an autoscaled one. @throws PrometheusError */
 export async function readEarlierMarks(
   { workloads, lookBackSeconds = 0, windowSeconds }: Snapshot,
   question: Question,
 ): Promise<CorrectionFacts['earlierMarkOf']> {
   const wanted = workloads.flatMap(
-    ({ workload, exception, requestBytes = 0, recommendedRequestBytes = Infinity }) => {
-      const names = recommendedRequestBytes < requestBytes ? podNamesOf(workload) : undefined;
+    ({ workload, exception, requestBytes = 0, recommendedRequestBytes = Infinity, hasMemoryAutoscaler }) => {
+      const names =
+        recommendedRequestBytes < requestBytes || hasMemoryAutoscaler ? podNamesOf(workload) : undefined;
       return names
         ? { ...names, namespace: workload.namespace, workload, skipped: skippedHours(exception) }
         : [];

@@ -45,7 +45,7 @@ export interface ReviewNeeds {
   readonly needsWeek?: boolean;
   /** Whether to read high-water marks, which a review needs to lower limits. */
   readonly needsMarks?: boolean;
-  /** Whether to read those of the whole look-back too. That costs as much as its usage, so only a review that lowers limits does. */
+  /** Whether to read those of the whole look-back too. That costs as much as its usage, so only a review that may name a lower limit does. */
   readonly needsEarlierMarks?: boolean;
 }
 

@@ -49,7 +49,7 @@ test('a peak that no node has room for is a question, however large the request 
     requestBytes: mi(20_480),
     abstention: 'too_large_for_nodes',
   } as const;
-  expect(stepsOf(facts)).toEqual([noRoom, 'Keep 20480Mi, and set a memory limit.']);
+  expect(stepsOf(facts)).toEqual([noRoom, 'Keep 20480Mi, and set a limit against a leak or a runaway.']);
   expect(decide({ ...facts, isUnbounded: undefined })).toBeUndefined();
 });
 
@@ -90,7 +90,9 @@ test.each([
     `It peaked at 11.7Gi on Jan ${wantHour / 24}.`,
     'On a typical day, it peaks at 600Mi.',
   ]);
-  expect(stepsOf(facts)?.[1]).toBe('Leave it without a request, and set a memory limit.');
+  expect(stepsOf(facts)?.[1]).toBe(
+    'Leave it without a request, and set a limit against a leak or a runaway.',
+  );
 });
 
 test.each([
@@ -146,7 +148,7 @@ test('the API, the alerts and the pod ask about a large raise, and the metrics k
   const ranked = node?.pods[0];
   if (!summary || !node || !ranked) throw new Error('the sample has no pod');
   const step =
-    'Does it need 9.8Gi per pod? If so, request 11500Mi, which adds 10.2 GiB. If not, request 4608Mi, which adds 3.5 GiB, and set a memory limit.';
+    'Does it need 9.8Gi per pod? If so, request 11500Mi, which adds 10.2 GiB. If not, request 4608Mi, which adds 3.5 GiB, and set a limit against a leak or a runaway.';
   const paragraph = `It peaked at 9.8Gi on Dec 31. On other days, it peaks at 4000Mi. ${step}`;
   const note = `i${paragraph.slice(1, -1)}`;
   expect(requestAdviceOf(summary, snapshot)).toMatchObject({
@@ -181,7 +183,7 @@ const large = {
 } as const;
 const raise = 'Request 11264Mi, which adds 10 GiB.';
 const [keep, noRoom] = [
-  'Keep 1024Mi, and set a memory limit.',
+  'Keep 1024Mi, and set a limit against a leak or a runaway.',
   'Use larger nodes, because none has room for that request.',
 ];
 const rarePeak = { peakHours: [0], coveringRequestBytes: mi(11_264), hitLimit: false, isUnlimited: true };
@@ -208,12 +210,12 @@ test.each([
   {
     name: 'a floor above the other days',
     facts: { exception: { workload: 'shop/feed', reason: 'import', isIgnored: false, floorBytes: mi(5000) } },
-    wantSteps: [raise, 'Request 5000Mi, which adds 3.9 GiB, and set a memory limit.'],
+    wantSteps: [raise, 'Request 5000Mi, which adds 3.9 GiB, and set a limit against a leak or a runaway.'],
   },
   {
     name: 'a peak that fits no node',
     facts: { recommendedRequestBytes: undefined, abstention: 'too_large_for_nodes' as const },
-    wantSteps: [noRoom, 'Request 4608Mi, which adds 3.5 GiB, and set a memory limit.'],
+    wantSteps: [noRoom, 'Request 4608Mi, which adds 3.5 GiB, and set a limit against a leak or a runaway.'],
   },
   {
     name: 'other days that fit no node either',
@@ -237,7 +239,7 @@ test.each([
   {
     name: 'a rare peak above a raise',
     facts: { rarePeak, usualPeakBytes: mi(2000), recommendedRequestBytes: mi(2304) },
-    wantSteps: [raise, 'Request 2304Mi, which adds 1.3 GiB, and set a memory limit.'],
+    wantSteps: [raise, 'Request 2304Mi, which adds 1.3 GiB, and set a limit against a leak or a runaway.'],
   },
   {
     name: 'a rare peak above a large raise',

@@ -52,7 +52,7 @@ describe('if few pods have the peak', () => {
   test('the question says what the others use, and not that most days are as high', () => {
     const { row, screen, alert } = textsOf(weekOf('one stuck pod', 10));
     expect(row).toBe(
-      `${fact}. Does it need 6000Mi per pod? If so, request 6656Mi, which adds 50 GiB. If not, keep 1536Mi, and set a memory limit.`,
+      `${fact}. Does it need 6000Mi per pod? If so, request 6656Mi, which adds 50 GiB. If not, keep 1536Mi, and set a limit against a leak or a runaway.`,
     );
     expect(screen).toContain(`${fact}. Does it`);
     expect(alert).toMatch(new RegExp(`^${fact}\\. Does it`));

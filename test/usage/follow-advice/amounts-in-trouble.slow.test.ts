@@ -92,7 +92,9 @@ test.each([
       ),
     );
     expect(text).toMatch(
-      new RegExp(`No Request ${wantSecond}Mi, which adds \\S+, and set a memory limit\\.`),
+      new RegExp(
+        `No Request ${wantSecond}Mi, which adds \\S+, and set a limit against a leak or a runaway\\.`,
+      ),
     );
   }
   expect(rowOf(name)).toContain(question);

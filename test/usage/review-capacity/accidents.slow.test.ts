@@ -445,7 +445,7 @@ async function output(...args: string[]): Promise<string> {
 
 test('a large raise keeps its amount in JSON, and its findings ask the owner', () => {
   const question =
-    'on most days, it peaks about as high. Does it need 10.7Gi per pod? If so, request 12032Mi, which adds 10.8 GiB. If not, keep 1024Mi, and set a memory limit';
+    'on most days, it peaks about as high. Does it need 10.7Gi per pod? If so, request 12032Mi, which adds 10.8 GiB. If not, keep 1024Mi, and set a limit against a leak or a runaway';
   const { recommendedRequestBytes, findings = [] } = rowOf('leak-and-rollouts') ?? {};
   expect(recommendedRequestBytes).toBe(mi(12_032));
   expect(findings[0]).toMatchObject({ id: 'under_requested', remedy: question });
@@ -457,7 +457,7 @@ test('the screen of a large raise asks its owner', async () => {
     /^apps\/leak-and-rollouts: Does it need 10\.7Gi per pod\? It peaked at 10\.7Gi, and was evicted\. On most days, it peaks about as high\./,
   );
   expect(shown).toContain(
-    `Run this to check the room, and to print the patch: kubectl evictrank review -n apps leak-and-rollouts --patch --include-large --prometheus.url=${prometheus.url} No Keep 1024Mi, and set a memory limit. Only a limit keeps it from filling its node.`,
+    `Run this to check the room, and to print the patch: kubectl evictrank review -n apps leak-and-rollouts --patch --include-large --prometheus.url=${prometheus.url} No Keep 1024Mi, and set a limit against a leak or a runaway. Only a limit keeps it from filling its node.`,
   );
 });
 

@@ -12,6 +12,7 @@ import { ago, killed, nowMs, release, releases, sized, storeOf } from './month.t
 
 const piling = (timeMs: number) => mi(1000 + 2400 * Math.min(1, (timeMs - ago(19)) / (6 * dayMs)));
 const leaking = (timeMs: number) => mi(300 + (700 * (timeMs - ago(6))) / (4 * dayMs));
+const growing = (timeMs: number) => mi(300 + (170 * (timeMs - ago(4))) / dayMs);
 const provisioner = releases('infra/provisioner', sized(1200), [40, 30], [8, 30], [3, 30]);
 
 const migrations = [6, 5, 4, 1.2, 0.3].map((from, i): PodSpec => {
@@ -40,6 +41,8 @@ const pods = [
   ...releases('apps/recent', sized(256, 512), [40, 180], [4, 330], [2, 180]),
   ...releases('apps/leak', sized(512, 2048), [40, 300], [6, leaking], [2, 300]),
   ...releases('apps/heap', { ...sized(512), restarts: killed(6.5, 5.5, 4.5) }, [40, 508], [4, 370]),
+  ...releases('apps/tight', { ...sized(1024), restarts: killed(5) }, [40, 1015], [4.5, 1015]),
+  ...releases('apps/growing', { request: mi(8192), limit: undefined }, [40, 300], [4, growing]),
   ...releases('apps/proxy', sized(128, 512), [40, 95], [2, 170]),
   release('apps/courses', 0, {
     containers: [
@@ -120,6 +123,20 @@ test.each([
 
 test('two calm days are too few to hold a raise back', () => {
   expect(rowOf('recent')).toMatchObject({ status: 'ready', plannedRequestBytes: mi(512) });
+});
+
+test('pods that stay near the limit of an earlier kill keep its fix', () => {
+  expect(rowOf('tight')).toMatchObject({ killFixRequestBytes: mi(1792), decision: { kind: 'limit' } });
+});
+
+test('a floor below the request hides no growth, and allows no cut', async () => {
+  const floored = await reviewWith(
+    '--review.exception={workload: apps/growing, floor: 2Gi, reason: failover}',
+  );
+  expect(rowOf('growing', floored)).toMatchObject({
+    plannedRequestBytes: null,
+    decision: { kind: 'growth' },
+  });
 });
 
 test('a step at a rollout is called that, with its date', async () => {

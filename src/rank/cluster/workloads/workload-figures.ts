@@ -1,7 +1,6 @@
 /** What a snapshot says about the size of a workload. `sizing/` computes it, and `ranking/` only carries it. */
 
 import type { KillProof } from '../../../base/kubelet/kill-cause.ts';
-import type { WorkloadKey } from '../pods/pod.ts';
 import type { MemoryScaling } from './memory-autoscalers.ts';
 
 /** A share of the peak (0.15 = 15%), or `auto`, which follows the swing of the workload's own usage. */
@@ -322,10 +321,7 @@ export interface Namesake {
 
 /** A cut that only an earlier peak holds back. */
 export interface HeldCut {
-  readonly workload: WorkloadKey;
   readonly lookBack: LookBack;
-  /** The days that its exception skips already. Undefined if it has no exception. */
-  readonly skippedDays: readonly string[] | undefined;
   /** When the last of its high days stops counting. */
   readonly endsAtMs: number;
   /** The request of one pod with those days, and without them. */

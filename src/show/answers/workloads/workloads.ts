@@ -59,7 +59,7 @@ const dailyPeak = z.object({
   date: z.string().describe('In UTC, such as 2026-12-20.'),
   peakBytes: bytesOrNull.describe("The highest usage of one pod with today's containers."),
   oomKills: z.number(),
-  isRead: z.boolean().describe("It has samples, or is a day without a run after a job's first one."),
+  isRead: z.boolean().describe("It has samples, or is in a usual pause between a job's runs."),
   isSkipped: z.boolean().describe('Its entry in review.exception skips the day.'),
 });
 const workloadRow = z.object({

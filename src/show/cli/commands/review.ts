@@ -72,7 +72,7 @@ export function define(command: Command, context: CommandContext): void {
       ).conflicts('limits'),
     )
     .addOption(new Option('--include-leaks').hideHelp())
-    .option('--include-large', 'also patch large raises of chosen workloads without a limit')
+    .option('--include-large', 'also patch the raises of chosen workloads that wait for a decision')
     .option('--include-small', 'also patch changes too small to be worth a restart')
     .addOption(
       new Option('--sort <KEY>', 'order of the workloads').choices(Object.keys(sortKeys)).default('danger'),
@@ -110,7 +110,7 @@ More options:
     const wishes = await reportWishes(given, context);
     const makesChanges = isWriting || given.patch === true;
     const isReport = !makesChanges && given.output !== 'csv';
-    const marks = { needsMarks: true, needsEarlierMarks: given.limits === true };
+    const marks = { needsMarks: true, needsEarlierMarks: given.limits === true || isWriting };
     const loaded = await loadReview(source, context, {
       needsNodeDays: isReport,
       // Before it makes changes, the command reviews the other clusters in full.

@@ -122,7 +122,7 @@ export const planGauges = {
   }),
   workloadAdvisedRequest: workload({
     name: 'evictrank_workload_advised_request_bytes',
-    help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision, except for a large raise without a limit. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
+    help: "New request per pod that alerts advise. It is the review's amount, if the status is ready or needs_decision, except for a raise that waits for a decision. Until statuses are computed, alerts advise only higher requests, and none for a leak.",
     samples(planned, add) {
       const bytes = advisedRequest(planned.summary, planned.entry);
       if (bytes !== planned.summary.requestBytes) add(bytes);

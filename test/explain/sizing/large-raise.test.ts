@@ -234,12 +234,12 @@ test.each([
       recommendedRequestBytes: mi(1024),
       nodeRoomBytes: mi(11_000),
     },
-    wantSteps: [noRoom, keep],
+    wantSteps: [noRoom, 'Keep 1024Mi, and set a memory limit.'],
   },
   {
     name: 'a rare peak above a raise',
     facts: { rarePeak, usualPeakBytes: mi(2000), recommendedRequestBytes: mi(2304) },
-    wantSteps: [raise, 'Request 2304Mi, which adds 1.3 GiB, and set a limit against a leak or a runaway.'],
+    wantSteps: [raise, 'Request 2304Mi, which adds 1.3 GiB, and set a memory limit.'],
   },
   {
     name: 'a rare peak above a large raise',

@@ -61,14 +61,17 @@ export function exception(change: Change, facts: DecisionFacts, { target }: Deci
     ...(isIgnored ? ['ignore: true'] : amounts),
     'reason: ""',
   ];
-  const verb = isOwn ? "Replace the workload's entry" : `Add the entry${known ? ' at the top' : ''}`;
+  const verb = isOwn ? "Replace the workload's entry" : `Add the entry${known ? ' first' : ''}`;
   const undo = isOwn && isIgnored ? ' Keep the old entry as a comment, to restore it later.' : '';
   const file = target?.settingsFile;
   const place = file
-    ? `${verb} under review.exception in ${file}, with your reason.`
-    : `${verb} under review.exception in a settings file, with your reason, and pass that file with --config.file.`;
+    ? `${verb} below the line "review.exception:" in ${file}, with your reason.`
+    : `${verb} below the line "review.exception:" in a settings file, with your reason, and pass that file with --config.file.`;
   // A command that has a file doesn't run from the chart.
-  const chart = file && target.ownFlags ? '' : ' In the Helm chart, that file is the value "config".';
+  const chart =
+    file && target.ownFlags
+      ? ''
+      : ' The service needs a restart, and in the Helm chart, that file is the value "config".';
   return {
     kind: 'exception',
     text: `- {${keys.filter(Boolean).join(', ')}}`,

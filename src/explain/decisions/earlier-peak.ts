@@ -5,7 +5,7 @@ import { dayMs } from '../../base/foundation/time.ts';
 import { count, sentences } from '../../base/foundation/words.ts';
 import type { HeldCut } from '../../rank/cluster/workloads/workload-figures.ts';
 import { earlierPeakText } from '../sizing/look-back-text.ts';
-import { evictedEarly, exception, requesting } from './answers.ts';
+import { evictedEarly, exception, floorStays, requesting } from './answers.ts';
 import { comesBackQuestion, daysText, dayText } from './dates.ts';
 import type { Asked, DecisionContext, DecisionFacts } from './decision.ts';
 
@@ -23,7 +23,7 @@ export function aboutEarlierPeak(cut: HeldCut, facts: DecisionFacts, context: De
     ),
     yes: {
       ...requesting(provenBytes, facts),
-      risk: `That peak counts until ${dayText(Math.floor(endsAtMs / dayMs))}, and a floor until you remove it.`,
+      risk: `That peak counts until ${dayText(Math.floor(endsAtMs / dayMs))}. ${floorStays}`,
       copy: exception({ floorBytes: provenBytes }, facts, context),
     },
     no: {

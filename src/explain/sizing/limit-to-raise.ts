@@ -1,5 +1,5 @@
-import { roundUp } from './memory-amount.ts';
 import type { SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
+import { roundUp } from './memory-amount.ts';
 
 interface LimitFacts extends Pick<SizingFacts, 'requestBytes' | 'limitBytes' | 'initNeedBytes'> {
   readonly recommendedRequestBytes: number | undefined;

@@ -8,7 +8,7 @@ const known = { workload: 'shop/orders', isIgnored: false, floorBytes: mi(512), 
 test("an answer for one cluster doesn't change the entry of all clusters", () => {
   expect(exception({ skip: [20_807, 20_808] }, { workload, exception: known }, {})).toMatchObject({
     text: '- {workload: shop/orders, cluster: "staging", floor: 512Mi, skip: [2026-12-20/2026-12-21], reason: ""}',
-    place: expect.stringMatching(/^Add the entry at the top under review.exception/),
+    place: expect.stringMatching(/^Add the entry first below the line "review.exception:"/),
   });
 });
 

@@ -7,7 +7,7 @@ export const answerInvariants: Readonly<Record<string, Invariant>> = {
     answers.map((answer) => {
       const { name, screen, alertBytes, apiBytes, apiStatus, patchBytes } = answer;
       const shown =
-        /^(?:(?:Raise|Lower) the request .+ to|Set a request of|Decide whether to request|Yes +Request(?= \d+Mi, which adds \S+ It has no known limit)) (\d+)Mi/m.exec(
+        /^(?:(?:Raise|Lower) the request .+ to|Set a request of|Decide whether to request|Yes +Request(?= \d+Mi, which adds \S+ (?:It has no known limit|If a release))) (\d+)Mi/m.exec(
           screen,
         );
       const screenBytes = shown ? mi(Number(shown[1])) : undefined;

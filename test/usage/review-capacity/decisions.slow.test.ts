@@ -81,11 +81,11 @@ test('an answer names the settings file that is in use, or says how to pass one'
   const flat = async (...flags: string[]) =>
     (await run(['shop/earlier-peak', ...flags])).replace(/\s+/g, ' ');
   expect(await flat()).toMatch(
-    /pass that file with --config.file. In the Helm chart, that file is the value "config"/,
+    /pass that file with --config.file. .* in the Helm chart, that file is the value "config"/,
   );
   writeFileSync(settings, 'review.margin: auto\n');
   expect(await flat(`--config.file=${settings}`)).toContain(
-    `under review.exception in ${settings}, with your reason.`,
+    `below the line "review.exception:" in ${settings}, with your reason.`,
   );
 });
 

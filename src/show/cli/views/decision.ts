@@ -12,7 +12,7 @@ export function answerLines({ answers, note }: Decision, layout: Layout): Block 
       ...(copy?.kind === 'command' ? field('', copy.place.replace(/\.$/, ':'), layout) : []),
       ...(copy ? commandField('', copy.text, layout) : []),
       ...field(
-        '',
+        'where',
         copy?.kind === 'exception' && answers[i + 1]?.copy?.place !== copy.place && copy.place,
         layout,
       ),

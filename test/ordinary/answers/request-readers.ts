@@ -44,7 +44,7 @@ function stepIn(row: Row, text: string): string | undefined {
 
 /** A view that asks the owner, or whose subject is in danger, may name no amount. Any other then says to keep the request. */
 function stepOrKeep(row: Row, text: string): string | undefined {
-  const isOpen = /\bIf so,|^(Yes|AT RISK|EVICT)/im.test(text);
+  const isOpen = /\bIf so,|\?$|^(Yes|AT RISK|EVICT)/im.test(text);
   return stepIn(row, text) ?? (isOpen ? undefined : 'keep');
 }
 

@@ -87,8 +87,10 @@ describe.each(nameStyles)('with the names of %s', (style) => {
   test.each(commands)('no line of "%s" wraps, and no name is cut', async (command) => {
     for (const columns of [80, 120]) {
       const { stdout } = await run(command, columns);
-      // Commands and flags stay whole, so that they can be copied.
-      const lines = stdout.split('\n').filter((line) => !/kubectl |evictrank .*--|^--/.test(line));
+      // Commands, flags and exceptions stay whole, so that they can be copied.
+      const lines = stdout
+        .split('\n')
+        .filter((line) => !/kubectl |evictrank .*--|^--|^ +- \{workload: /.test(line));
       expect(lines.filter(({ length }) => length > columns)).toEqual([]);
       expect(stdout).not.toMatch(/\w…|…\w/);
     }

@@ -395,7 +395,7 @@ describe("what a workload's own samples don't show", () => {
   });
 
   test("a workload's screen doesn't show the limit of an earlier kill as a sample", async () => {
-    expect(await run('unsampled', 'crm/killed')).toMatch(/ earlier \S up to 2048Mi in an OOM kill on /);
+    expect(await run('unsampled', 'crm/killed')).toMatch(/It used up to 2048Mi in an OOM kill on /);
   });
 
   test.each([
@@ -476,7 +476,9 @@ test.each(drawn)(
     const subject = history.endsWith('owners') ? `${name}-7f6c5b8d94` : name;
     for (const line of [`shop/${subject}`, `review -n shop ${subject} --patch --include-small`]) {
       const text = await run(store, line);
-      const advised = [...text.matchAll(/(?:to|request|memory:) (\d+)Mi/g)].map(([, amount]) =>
+      // Only the owner's answer that the peak won't return has a lower amount.
+      const proven = text.replaceAll(/(No|If not,)[ #]+lower[ #]+it[ #]+to[ #]+\d+Mi/gi, '');
+      const advised = [...proven.matchAll(/(?:to|request|memory:) (\d+)Mi/g)].map(([, amount]) =>
         Number(amount),
       );
       expect(

@@ -54,7 +54,7 @@ describe('the history', () => {
       .map(({ timesMs }) => timesMs.at(-1));
     expect(ends).toEqual([1, 24, 48].map((hours) => noonMs - hours * hourMs));
     // Some steps run together.
-    expect(progress).toEqual([0, 2, 5, 6, 7, 8, 9, 10, 11].map((done) => [done, 11]));
+    expect(progress).toEqual([0, 2, 5, 6, 7, 8, 9, 10].map((done) => [done, 10]));
   });
 
   it('is read in smaller parts if the backend reports too many samples', async () => {

@@ -148,9 +148,10 @@ test('starts with the highest ratios and peaks, although their pods are idle or 
     'free/backup 1.6Gi, no request',
     'free/tool50 ×1 50.3Mi, no request',
     'free/tool40 ×1 40.3Mi, no request',
+    'free/tool30 ×1 30.3Mi, no request',
   ]);
   expect(screen.replaceAll('\n', ' ')).toContain(
-    'Not listed: 1 workload that is never evicted, 4 smaller workloads without a request, and 89 within their request.',
+    'Not listed: 1 workload that is never evicted, 3 smaller workloads without a request, and 89 within their request.',
   );
 });
 

@@ -32,10 +32,8 @@ interface Truth {
   readonly withoutRequest: readonly string[];
 }
 
-function trueRows(cluster: OrdinaryCluster, isRolledBack: (pod: DemoPod) => boolean): Truth {
-  const counted = new Map(
-    cluster.pods.filter((pod) => !isRolledBack(pod)).map((pod) => [`${pod.namespace}/${pod.name}`, pod]),
-  );
+function trueRows(cluster: OrdinaryCluster): Truth {
+  const counted = new Map(cluster.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
   const peaks = new Map<string, number>();
   for (const { labels, values } of ordinarySeries(cluster, {
     startMs: nowMs - hours * hourMs,
@@ -59,7 +57,7 @@ function trueRows(cluster: OrdinaryCluster, isRolledBack: (pod: DemoPod) => bool
 
 describe.each<{ name: string; changes: Record<string, Partial<WorkloadRow>>; wantFirst: string }>([
   { name: 'with daily rollouts', changes: {}, wantFirst: importer },
-  { name: 'after a rollback', changes: { [frontend]: { rolledBackPeak: 2000 } }, wantFirst: importer },
+  { name: 'after a rollback', changes: { [frontend]: { rolledBackPeak: 2000 } }, wantFirst: frontend },
   {
     name: 'after a raise',
     changes: { [importer]: { request: 1280, earlierRequest: 256 } },
@@ -75,10 +73,7 @@ describe.each<{ name: string; changes: Record<string, Partial<WorkloadRow>>; wan
   beforeAll(async () => {
     const workloads = ordinaryWorkloadRows.map((row) => ({ ...row, ...changes[row.path] }));
     store = await startOrdinaryStore({ nowMs, hours, workloads });
-    const isRolledBack = (pod: DemoPod): boolean =>
-      changes[pathOf(pod)]?.rolledBackPeak !== undefined &&
-      Math.round((nowMs - pod.createdMs) / hourMs) === 29;
-    const { ratios, withoutRequest } = trueRows(store.cluster, isRolledBack);
+    const { ratios, withoutRequest } = trueRows(store.cluster);
     const truth = ratios.slice(0, 10);
     const over = truth.filter(([, percent]) => percent > 100).map(([path]) => path);
     leading = [...over, ...withoutRequest.slice(0, 5)];

@@ -17,7 +17,8 @@ const withOperator = '--api-versions=monitoring.coreos.com/v1';
 const kubeVersion = `--kube-version=${newestKubernetes}`;
 const stackValues = 'values-kube-prometheus-stack.yaml';
 const guide = readFileSync('docs/install.md', 'utf8');
-const guideValues = /```yaml\n(.+?)```/s.exec(guide)?.[1] ?? '';
+// The guide has values of the stack too.
+const guideValues = /```yaml\n([^`]*?^ingress:.+?)```/ms.exec(guide)?.[1] ?? '';
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'evictrank-gitops-'));

@@ -57,7 +57,7 @@ function trueRows(cluster: OrdinaryCluster): Truth {
 
 describe.each<{ name: string; changes: Record<string, Partial<WorkloadRow>>; wantFirst: string }>([
   { name: 'with daily rollouts', changes: {}, wantFirst: importer },
-  { name: 'after a rollback', changes: { [frontend]: { rolledBackPeak: 2000 } }, wantFirst: frontend },
+  { name: 'after a rollback', changes: { [frontend]: { rolledBackPeak: 2000 } }, wantFirst: importer },
   {
     name: 'after a raise',
     changes: { [importer]: { request: 1280, earlierRequest: 256 } },

@@ -98,7 +98,7 @@ test('the sums of a cluster leave out reserved pools', () => {
 test('CSV ends with ratio, rank, team and the pool from a label', async () => {
   const csv = await review('--output=csv', '--labels.node-pool=example.com/pool');
   expect(csv).toMatch(/,peakRequestRatio,rank,team,pool,busierCluster,busierClusterNote,savingReason,/m);
-  expect(csv).toMatch(/,w1,.*,0\.833,1,,own-w,{8}$/m);
+  expect(csv).toMatch(/,w1,.*,0\.833,1,,own-w,{9}$/m);
 });
 
 test('the service has the same figures', async () => {

@@ -57,8 +57,9 @@ export async function send({ method, url, headers, body }: HttpRequest, route: R
     throw new QueryFailure(failure.kind, `${failure.message}, with the proxy ${proxy.origin}`);
   };
   const tunnel = isTls && proxy ? await openTunnel(url, proxy, route).catch(fail) : undefined;
+  // Without `maxSockets`, the connection to the proxy can stay open after the answer.
   const agent = tunnel
-    ? new HttpsAgent({ ...tlsOptions(route), keepAlive: false, socket: tunnel })
+    ? new HttpsAgent({ ...tlsOptions(route), keepAlive: false, maxSockets: 1, socket: tunnel })
     : route.agent;
   const response: AxiosResponse<Readable> = await http
     .request({

@@ -170,9 +170,8 @@ describe('kills since the last rollout', () => {
 
 test('the step for growth on a calm node is to ask its owner', async () => {
   const shown = await screen('apps/reloader', '--verbose');
-  expect(shown).toContain(
-    'do Ask its owner whether it is a leak, or a cache that needs a bound or more room.',
-  );
+  expect(shown).toContain('Is its growth a leak? Yes Keep 200Mi until a release ends it.');
+  expect(shown).toContain('No Request 1280Mi, which adds 1.1Gi, and give its cache or data a bound.');
   expect(shown).not.toMatch(/kubectl (set resources|patch)/);
 });
 

@@ -41,7 +41,7 @@ const stories: Record<string, (teller: Teller) => void> = {
   rollback({ deploy, between }) {
     const [usage, at] = [between(400, 900), between(5, 15)];
     deploy('api', 1, { until: at + 3, usage });
-    deploy('api', 2, { from: at + 3, until: at, usage: usage * between(1.03, 1.5), row: false });
+    deploy('api', 2, { from: at + 3, until: at, usage: usage * between(1.03, 1.5) });
     deploy('api', 1, { from: at, usage });
   },
   'raised request'({ deploy, between }) {

@@ -90,7 +90,9 @@ it('answers a name with its kills, its week and the limit to set', async () => {
   expect(stdout.split('\n')[0]).toBe('OOM-KILLED: 8 kills of this workload in the last 7 days.');
   expect(stdout).toMatch(/^7 days +[▁-▇]{28} {2}request 384Mi, limit 512Mi/m);
   expect(stdout).toContain('to 1024Mi, and the limit with it.\nIt peaked at 511Mi');
-  expect(stdout).toMatch(/^do +kubectl evictrank review -n media transcoder --raise-limits --patch/m);
+  expect(stdout).toMatch(
+    /^May its limit be raised\?\nYes [\s\S]*^ +kubectl evictrank review -n media transcoder --raise-limits --patch/m,
+  );
   expect((await screen('pod', 'deploy/transcoder')).stdout).toMatch(
     /^do +kubectl set resources -n media deployment transcoder .*--limits=memory=1Gi$/m,
   );

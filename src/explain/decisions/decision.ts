@@ -23,7 +23,7 @@ export interface Decision {
   /** What was measured, in sentences. */
   readonly facts: readonly string[];
   readonly answers: readonly [yes: Answer, no: Answer];
-  /** Says where the request is set, if no patch reaches it. */
+  /** If no patch can change the request, a sentence that names the place in which to change it. */
   readonly note: string | undefined;
   /** The difference between the answers, for all pods. */
   readonly effectBytes: number;
@@ -45,7 +45,7 @@ export interface Answer {
 export interface Copy {
   readonly kind: 'command' | 'exception';
   readonly text: string;
-  /** A sentence that says where the text goes. */
+  /** A sentence that tells the user where to add the text. */
   readonly place: string;
 }
 

@@ -1,4 +1,4 @@
-/** The table of where the unused memory is. Every view shows these rows. */
+/** The table that splits unused memory by what holds it back. Every view shows these rows. */
 
 import { readableBytes } from '../../base/foundation/byte-text.ts';
 import { count } from '../../base/foundation/words.ts';

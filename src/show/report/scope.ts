@@ -40,7 +40,7 @@ export function plannedTotals(
   return planTotalsOf(workloads.map((one) => shownRow(one, review)));
 }
 
-/** Where the unused memory is. */
+/** The table of unused memory. */
 export function savingRowsIn(review: ScopedReview): readonly SavingRow[] {
   return savingRowsOf((review.matching ?? review.workloads).map((one) => shownRow(one, review)));
 }

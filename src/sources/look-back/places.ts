@@ -1,4 +1,4 @@
-/** Where the past of a workload is sought, and which rows keep it. */
+/** The names and clusters under which earlier pods of a workload are searched, and the rows that keep the results. */
 
 import { joinKey } from '../../rank/cluster/names/keys.ts';
 import { usualEnd } from '../../rank/cluster/names/pod-names.ts';

@@ -1,4 +1,4 @@
-/** Where the unused memory is, and what the patches for several clusters do. */
+/** Gauges for unused memory, and for the effect of patches that several clusters share. */
 
 import { savingReasonIds } from '../../../plan/review/saving-table.ts';
 import { isSizedForOthers, type PlanRow, savingsOf } from '../../../rank/cluster/workloads/plan-row.ts';

@@ -20,7 +20,7 @@ function cellOnPage(title: string, { id, workloads }: SavingCells, { cluster }: 
   return title === 'Step' ? savingReasons[id].onPage : undefined;
 }
 
-/** Where the unused memory is. It renders nothing if all of it is ready. */
+/** The table of unused memory. It renders nothing if all of it is ready. */
 export function Savings({ rows, scope }: SavingsProps): ComponentChildren {
   const table = savingTable(rows);
   if (table === undefined) return null;

@@ -39,22 +39,23 @@ export function daysOf(
   return { days: Math.max(1, span - countGaps(row)), row };
 }
 
+/** A daily job may rest for a long weekend. */
+const longestRest = 4;
+
 /**
- * A job has no samples between its runs, so those days count as read. A pause in which more than one run is missing may be a gap
- * in the store, and stays unread.
+ * A job has no samples between its runs, so its usual pause counts as read. From the day on which a run is missing, the store may
+ * have a gap, so the rest of a longer pause stays unread.
  */
 function fillBetweenRuns(dailyBytes: number[]): void {
   const runs = dailyBytes.flatMap((bytes, place) => (bytes > 0 ? place : []));
   const pauses = runs.slice(1).map((place, i) => place - (runs[i] as number));
-  const usual = pauses.toSorted((a, b) => a - b)[(pauses.length - 1) >> 1];
-  // A daily job may rest for a long weekend.
-  const longest = usual === undefined ? Infinity : Math.max(2 * usual, 4);
+  const usual = pauses.toSorted((a, b) => a - b)[(pauses.length - 1) >> 1] ?? 0;
   for (const [i, place] of runs.entries()) {
     const next = runs[i + 1] ?? dailyBytes.length;
-    if (next - place <= longest) dailyBytes.fill(0, place + 1, next);
+    dailyBytes.fill(0, place + 1, next - place <= longestRest ? next : Math.min(next, place + usual));
   }
   const [first = Infinity] = runs;
-  if (first <= (usual ?? 0)) dailyBytes.fill(0, 0, first);
+  if (first <= usual) dailyBytes.fill(0, 0, first);
 }
 
 /** The unread days after the first that was read. Today may have only just begun. */

@@ -7,34 +7,71 @@ import type { DemoCluster } from './cluster/description.ts';
 import { dayMs, hourMs, minuteMs } from './cluster/units.ts';
 import { labelsOf, samplesIn } from './exposition.ts';
 import { remoteWrite } from './remote-write.ts';
-import { createReplay } from './replay.ts';
+import { createReplay, type Replay } from './replay.ts';
 
-/** A refresh is scraped `length` times. It has the first pace with which it ends at least `agoMs` before the present. */
+/** The time until the next refresh is that of the first pace with which it is at least `agoMs` before the present. */
 const paces = [
-  // A time range can end at any moment, and Prometheus looks back five minutes from there.
-  { agoMs: 6 * hourMs, length: 36, stepMs: 5 * minuteMs },
-  { agoMs: hourMs, length: 20, stepMs: minuteMs },
+  { agoMs: 6 * hourMs, pauseMs: 3 * hourMs },
+  { agoMs: hourMs, pauseMs: 20 * minuteMs },
 ] as const;
-const lastPace = { length: 5, stepMs: minuteMs } as const;
+const lastPauseMs = 5 * minuteMs;
 
-/** The times of the scrapes of each refresh. The first one is also the time of the refresh. */
-function scheduleOf(nowMs: number, days: number): readonly (readonly number[])[] {
-  const schedule: number[][] = [];
-  for (let timeMs = Math.ceil((nowMs - days * dayMs) / hourMs + 1) * hourMs; timeMs < nowMs;) {
-    const { length, stepMs } =
-      paces.find((pace) => timeMs + pace.length * pace.stepMs <= nowMs - pace.agoMs) ?? lastPace;
-    schedule.push(Array.from({ length }, (_, i) => timeMs + i * stepMs));
-    timeMs += length * stepMs;
+/** An eviction gets a refresh just before it and one after it, so that its node never looks fine at that time. */
+function refreshTimesOf({ nowMs, nodes }: DemoCluster, days: number): readonly number[] {
+  const firstMs = Math.ceil((nowMs - days * dayMs) / hourMs + 1) * hourMs;
+  const times = nodes
+    .flatMap(({ evictedMs }) => evictedMs)
+    .flatMap((atMs) => [atMs - minuteMs, atMs + 2 * lastPauseMs]);
+  for (let timeMs = firstMs; timeMs < nowMs;) {
+    times.push(timeMs);
+    timeMs += paces.find(({ agoMs, pauseMs }) => timeMs + pauseMs <= nowMs - agoMs)?.pauseMs ?? lastPauseMs;
   }
-  return schedule;
+  return [...new Set(times)].filter((timeMs) => timeMs >= firstMs && timeMs < nowMs).sort((a, b) => a - b);
 }
 
-/** The last refresh also covers the time that the replay took. */
-const minutesSince = (timeMs: number): number[] =>
-  Array.from({ length: Math.ceil((Date.now() - timeMs) / minuteMs) }, (_, i) => timeMs + i * minuteMs);
+/** Graphs read each step by itself, so even the shortest step needs a sample. */
+function scrapesBetween(fromMs: number, untilMs: number): number[] {
+  const stepMs = Date.now() - fromMs > 6 * hourMs ? 2 * minuteMs : minuteMs;
+  return Array.from({ length: Math.ceil((untilMs - fromMs) / stepMs) }, (_, i) => fromMs + i * stepMs);
+}
 
-/** The metrics of this process are not the service's. After `endsKnown`, the service would take recent kills as already reported. */
-const isKept = (id: string): boolean => id.startsWith('evictrank_') && !id.startsWith(metrics.endsKnown.name);
+/**
+ * The metrics of this process are not the service's. After `endsKnown`, the service would take recent kills as already reported.
+ * `writeEnds` writes the other two.
+ */
+const omitted = [metrics.endsKnown, metrics.evictionTime, metrics.killTime];
+const isKept = (id: string): boolean =>
+  id.startsWith('evictrank_') && !omitted.some(({ name }) => id.startsWith(name));
+
+type Target = Readonly<Record<'job' | 'instance', string>>;
+
+/** A refresh exports only the evictions and kills of its last hour, so each of them is read by itself. */
+async function writeEnds(
+  url: string,
+  cluster: DemoCluster,
+  replay: Replay,
+  sinceMs: number,
+  target: Target,
+): Promise<void> {
+  const kills = cluster.pods
+    .flatMap(({ containers }) => containers.flatMap(({ restarts }) => restarts))
+    .flatMap(({ atMs, reason }) => (reason === 'OOMKilled' ? atMs : []));
+  const endsMs = [...cluster.nodes.flatMap(({ evictedMs }) => evictedMs), ...kills];
+  const timesMs = endsMs
+    .map((atMs) => atMs + lastPauseMs)
+    .filter((atMs) => atMs > sinceMs && atMs < cluster.nowMs);
+  for (const timeMs of new Set(timesMs.sort((a, b) => a - b))) {
+    const samples = samplesIn(await replay.endsAt(timeMs));
+    await remoteWrite(
+      [...samples].map(([id, value]) => ({
+        labels: labelsOf(id, target),
+        timesMs: [timeMs],
+        values: [value],
+      })),
+      { url },
+    );
+  }
+}
 
 /**
  * Prometheus must already have these days of the cluster. All series end when it returns.
@@ -49,23 +86,24 @@ export async function writeServiceHistory(
 ): Promise<void> {
   const target = { job: 'evictrank', instance };
   const replay = createReplay(url, cluster, { 'team-label': 'team' });
-  const schedule = scheduleOf(cluster.nowMs, days);
+  const schedule = refreshTimesOf(cluster, days);
   const endSeries = (ids: readonly string[], staleAtMs: number): Promise<unknown> =>
     remoteWrite(
       ids.map((id) => ({ labels: labelsOf(id, target), timesMs: [], values: [], staleAtMs })),
       { url },
     );
+  await writeEnds(url, cluster, replay, cluster.nowMs - days * dayMs, target);
   let current: readonly string[] = [];
-  for (const [done, planned] of schedule.entries()) {
+  for (const [done, timeMs] of schedule.entries()) {
     if (done % 20 === 0)
       report(`Replaying evictrank for Grafana's graphs: ${done} of ${schedule.length} refreshes`);
-    const [timeMs = 0] = planned;
     const samples = samplesIn(await replay.metricsOf(await replay.refresh(timeMs), 'compact'));
     await endSeries(
       current.filter((id) => !samples.has(id)),
       timeMs,
     );
-    const timesMs = done < schedule.length - 1 ? planned : minutesSince(timeMs);
+    // The last refresh also covers the time that the replay took.
+    const timesMs = scrapesBetween(timeMs, schedule[done + 1] ?? Date.now());
     current = [...samples.keys()].filter(isKept);
     await remoteWrite(
       current.map((id) => ({

@@ -23,6 +23,7 @@ export const column = {
   },
   pod: { Pod: { label: 'pod', links: links.pod }, ...podNamespace },
   evictedPod: { Pod: { label: 'pod', links: links.eviction }, ...podNamespace },
+  killedPod: { Pod: { label: 'pod', links: links.kill }, ...podNamespace },
   node: { Node: { label: 'node', links: links.node } },
   ratio: (expr) => ({
     'Peak / request': {

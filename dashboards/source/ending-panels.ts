@@ -7,10 +7,12 @@ import { maxEnds } from '../../src/show/service/metrics/overview-gauges.ts';
 import { column } from './columns.ts';
 import { countedEvictions, killsWithoutRestart, killsWithRestart, lastKill } from './ending-queries.ts';
 import { narrowingList } from './hidden-lists.ts';
+import { idOf } from './layout.ts';
+import { links } from './links.ts';
 import { colors, killColor } from './look.ts';
 import { hoursOfWeek, legendLine, minStep, timeSeries } from './panels.ts';
 import { podsIn } from './pod-names.ts';
-import { inClusters } from './queries.ts';
+import { inClusters, inStep } from './queries.ts';
 import { type Columns, table } from './table.ts';
 
 /** The cause of an end can become known later, which makes a second series. */
@@ -40,21 +42,21 @@ export function endTables(matchers: string): readonly PanelBuilder[] {
       columns: {
         ...column.evictedPod,
         Ended: lastTime(metrics.evictionTime, podKey, matchers),
-        ...column.node,
+        Node: { label: 'node', links: links.nodeOfEviction },
         Signal: { label: 'cause', pixels: 136 },
       },
     }),
     table({
       ...shared,
-      title: 'OOM kills',
-      description: `The last kill of each container in the time range. ${limits}`,
+      title: 'Last OOM kill of each container',
+      description: `In the time range. ${limits}`,
       columns: {
-        ...column.pod,
+        ...column.killedPod,
         Container: { label: 'container' },
         Ended: lastTime(metrics.killTime, `${podKey}, container`, matchers),
         Cause: { label: 'cause' },
       },
-    }),
+    }).id(idOf({ type: 'table', title: 'OOM kills' })),
   ];
 }
 
@@ -97,7 +99,7 @@ export function killRate(matchers: string): ReturnType<typeof timeSeries> {
     width: 24,
     height: 6,
     lines: {
-      '{{cluster}} {{namespace}}/{{workload}} {{container}}: {{cause}}': `topk(10, ${maxBy(killKey, kills)})`,
+      '{{cluster}} {{namespace}}/{{workload}} {{container}}: {{cause}}': `topk(10, ${maxBy(killKey, inStep('max', kills))})`,
     },
-  });
+  }).interval(minStep);
 }

@@ -53,6 +53,10 @@ export function newRequest(matchers: string): string {
   return `${plannedRequest(matchers)} or ${raise} or ${undecidedRequest(matchers)} unless ${advised}`;
 }
 
+/** What the patch file of all clusters adds to each workload's requests. */
+export const patchChange = (matchers: string): string =>
+  `(${workloadValue(metrics.workloadSharedChange, matchers)} or ${workloadValue(metrics.workloadPlanChange, matchers)})`;
+
 /** The cut of a workload that has had no pod for a day counts as 0. */
 const frees = (matchers: string): string =>
   `on (${workloadKey}) ${select(metrics.workloadPlanChange.name, matchers)} <= 0`;

@@ -14,9 +14,9 @@ import {
   QueryVariableBuilder,
   RowBuilder,
   type RowPanel,
-  TextBoxVariableBuilder,
   TimePickerBuilder,
   type VariableModel,
+  type VariableOption,
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
@@ -24,7 +24,7 @@ import { maxBy, select } from '../../src/base/prometheus/promql.ts';
 import { importantPriority } from '../../src/explain/advice/nodes/node-state.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import { stateNumbers } from '../../src/show/service/metrics/overview-gauges.ts';
-import { linkVariables } from './link-variables.ts';
+import { hiddenList } from './hidden-lists.ts';
 import { type Board, boards, titleOf } from './links.ts';
 import { colors, states, workloadGroups } from './look.ts';
 import { datasource } from './panels.ts';
@@ -66,7 +66,8 @@ function picker(name: string, label: string, expr: string, kind: 'all' | 'one'):
     .definition(query)
     .regex(`/${name}="([^"]+)"/`)
     .refresh(VariableRefresh.OnTimeRangeChanged)
-    .sort(VariableSort.AlphabeticalCaseInsensitiveAsc);
+    // Grafana 13 loses the orders that ignore case when it converts a dashboard.
+    .sort(VariableSort.AlphabeticalAsc);
   if (kind === 'one') return variable;
   // `.*` matches an absent label, which a list of all values would not.
   return variable
@@ -111,6 +112,13 @@ const nodeTexts = [
   `label_replace(${seenWithin('$__range', [select(metrics.nodeComplete.name, inClusters)])}, "text", "$1", "node", "(.+)")`,
 ].join(' or on (node) ');
 
+const priorities = [0, 1, 100, importantPriority, 10_000, 100_000, 1_000_000, 1_000_000_000];
+const priorityOption = (priority: number): VariableOption => ({
+  selected: priority === importantPriority,
+  text: String(priority),
+  value: String(priority),
+});
+
 /** Each depends only on variables above it. */
 export const variables = {
   cluster: choice('cluster', 'Cluster', metrics.clusterUp.name, 'all'),
@@ -148,11 +156,23 @@ export const variables = {
     'Group',
     Object.entries(workloadGroups).map(([id, { text }]) => [text, id]),
   ),
-  priority: new TextBoxVariableBuilder('priority')
+  // Queries use this value as a number, so it can't be typed.
+  priority: new CustomVariableBuilder('priority')
     .label('Minimum priority')
-    .defaultValue(String(importantPriority))
-    .current({ selected: true, text: String(importantPriority), value: String(importantPriority) }),
+    .values(priorities.join(','))
+    .options(priorities.map(priorityOption))
+    .allowCustomValue(false)
+    .current(priorityOption(importantPriority)),
 } as const;
+
+const served = (matcher: string): string => select(metrics.clusterUp.name, matcher);
+
+/** Follows a row's cluster in links. If no series has that label, the target's picker would otherwise show an empty chip. */
+const anyCluster = hiddenList(
+  'any_cluster',
+  labeled(`${served('cluster=""')} unless on () ${served('cluster!=""')}`, 'text', 'All'),
+  'text',
+);
 
 /** Grafana's schema allows only ids up to 255 in the filter of an annotation. */
 export const markedPanelId = 1;
@@ -240,7 +260,7 @@ export function layOut(spec: BoardSpec): Dashboard {
       { build: () => page },
       ...spec.variables,
       // The dashboard of the service has no links in its panels.
-      ...(spec.board === 'service' ? [] : linkVariables(spec.from)),
+      ...(spec.board === 'service' ? [] : [anyCluster]),
     ])
     .annotations([...(spec.annotations ?? [])])
     .links([

@@ -41,8 +41,9 @@ const label = (column: string): string => `\${__field.labels.${column.toLowerCas
 const encoded = (name: string, variable: string): string =>
   name === 'workload' ? variable.replace(/}$/, ':percentencode}') : variable;
 
-/** link-variables.ts explains these two. */
-const chosenRange = `\${${'chosen_range:pipe'}}`;
+/** Every link keeps the time range, so that it still contains what was clicked. */
+const range = `&\${${'__url_time_range'}}`;
+/** layout.ts explains this variable. */
 const anyCluster = `\${${'any_cluster:pipe'}}`;
 const kept = (name: string): string => `\${${name}:queryparam}`;
 
@@ -52,7 +53,7 @@ function toBoard(board: Board, set: Readonly<Record<string, string>>, read = who
     ([name, column]) => `var-${name}=${encoded(name, read(column))}`,
   );
   const { uid, title } = boards[board];
-  return { title, url: `/d/${uid}?${[kept('datasource'), ...values].join('&')}${anyCluster}${chosenRange}` };
+  return { title, url: `/d/${uid}?${[kept('datasource'), ...values].join('&')}${anyCluster}${range}` };
 }
 
 const ofWorkload = { namespace: 'Namespace', workload: 'Workload' };
@@ -64,10 +65,26 @@ function toPage(view: string, ...columns: readonly string[]): DataLink {
   return { title: 'Open in evictrank', url: `\${${'page'}}/#/${path}?at=${at}&cluster=${cell('Cluster')}` };
 }
 
+/** The time range of a dashboard can be older than the week with which the page's history opens. */
+const history = (path: string, query = ''): string =>
+  `\${${'page'}}/#/evictions${path}?${query}since=30d&cluster=${cell('Cluster')}`;
+
 /** To the explanation of the pod's last eviction. */
 const toEviction: DataLink = {
   title: `Why was ${clicked} evicted?`,
-  url: `\${${'page'}}/#/evictions/${cell('Namespace')}/${clicked}?cluster=${cell('Cluster')}`,
+  url: history(`/${cell('Namespace')}/${clicked}`),
+};
+
+const toKills: DataLink = {
+  title: `Why was ${clicked} killed?`,
+  url: history('', `namespace=${cell('Namespace')}&search=${clicked}&`),
+};
+
+const toNodeHistory: DataLink = { title: 'Its history in evictrank', url: history('', `search=${clicked}&`) };
+
+const toDecision: DataLink = {
+  title: 'Answer in evictrank',
+  url: `\${${'page'}}/#/workloads/${cell('Namespace')}/${encoded('workload', cell('Workload'))}?kind=${cell('Kind')}&cluster=${cell('Cluster')}`,
 };
 
 const toPoolNodes: DataLink = {
@@ -75,19 +92,26 @@ const toPoolNodes: DataLink = {
   url: `\${${'page'}}/#/nodes?pool=${cell('Pool')}&cluster=${cell('Cluster')}`,
 };
 
-const toChosenClusters: DataLink = {
-  title: boards.cluster.title,
-  url: `/d/${boards.cluster.uid}?${kept('datasource')}&${kept('cluster')}${chosenRange}`,
-};
+function inChosenClusters(board: Board, query = ''): DataLink {
+  const { uid, title } = boards[board];
+  return { title, url: `/d/${uid}?${kept('datasource')}&${kept('cluster')}${query}${range}` };
+}
+
+const toNode = named(toBoard('node', { node: 'Node' }));
 
 /** Links of names in tables and tiles. */
 export const links = {
-  cluster: [toChosenClusters],
-  node: [named(toBoard('node', { node: 'Node' })), toPage('nodes', 'Node')],
+  cluster: [inChosenClusters('cluster')],
+  team: [inChosenClusters('workloads', `&var-team=\${${'__value.raw:percentencode'}}`)],
+  node: [toNode, toPage('nodes', 'Node')],
+  nodeOfEviction: [toNode, toNodeHistory],
   pod: [named(toPage('pods', 'Namespace', 'Pod'))],
   pool: [{ ...toBoard('capacity', { pool: 'Pool' }), title: 'Only this pool' }, toPoolNodes],
   namespace: [toBoard('workloads', { namespace: 'Namespace' })],
   eviction: [toEviction],
+  kill: [toKills],
+  decision: [toDecision],
+  decisions: [{ title: 'Answer in evictrank', url: `\${${'page'}}/#/workloads?only=decisions` }],
   workload: [toBoard('workload', ofWorkload)],
   workloadSeries: [toBoard('workload', ofWorkload, label)],
 } as const;

@@ -27,7 +27,6 @@ import {
 import { DataqueryBuilder, PromQueryFormat } from '@grafana/grafana-foundation-sdk/prometheus';
 import { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
 import { colors, type Level, lineColors, type Shown, thresholds } from './look.ts';
-import { type MovableQuery, upToPresent } from './queries.ts';
 
 export const datasource = { type: 'prometheus', uid: `\${${'datasource'}}` } as const;
 
@@ -178,7 +177,9 @@ export function timeSeries({
     .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Shades).fixedColor(colors.within))
     .lineWidth(style === 'area' ? 0 : 2)
     .fillOpacity(style === 'line' ? 0 : 70)
-    .showPoints(VisibilityMode.Never)
+    // A line of one point would be invisible.
+    .showPoints(style === 'line' ? VisibilityMode.Auto : VisibilityMode.Never)
+    .pointSize(4)
     .legend(
       new VizLegendOptionsBuilder()
         .displayMode(LegendDisplayMode.Table)
@@ -213,22 +214,22 @@ export function timeSeries({
 }
 
 interface SinceInstall extends PanelSpec {
-  readonly lines: Readonly<Record<string, { readonly exprAt: MovableQuery; readonly color: string }>>;
+  readonly lines: Readonly<Record<string, { readonly expr: string; readonly color: string }>>;
 }
 
-/** A week of evictrank's own series, which has a point from the first scrape on. */
+/** A week of evictrank's own series. With `inStep`, it has a point from the first scrape on. */
 export function sinceInstall({ lines, description, ...spec }: SinceInstall): TimeSeriesBuilder {
   const entries = Object.entries(lines);
   return timeSeries({
     ...spec,
     description: `${description} The graph begins when evictrank was installed.`,
     noValue: 'The graph begins when evictrank is first scraped',
-    lines: Object.fromEntries(entries.map(([name, { exprAt }]) => [name, upToPresent(exprAt)])),
+    lines: Object.fromEntries(entries.map(([name, { expr }]) => [name, expr])),
     shown: Object.fromEntries(entries.map(([name, { color }]) => [name, { text: name, color }])),
   })
     .maxDataPoints(hoursOfWeek)
+    .interval(minStep)
     .showPoints(VisibilityMode.Always)
-    .pointSize(4)
     .legend(legendLine());
 }
 

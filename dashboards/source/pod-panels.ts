@@ -8,7 +8,7 @@ import { colors, counted } from './look.ts';
 import { barGauge, sinceInstall } from './panels.ts';
 import { describedPods, ofPickedPods, pickedGroups } from './pickers.ts';
 import { hasPeaks, inGroup, peakRatio, podsWithoutRequest } from './pod-sets.ts';
-import { inClusters } from './queries.ts';
+import { inClusters, inStep } from './queries.ts';
 import { stat, textSizes } from './stats.ts';
 import { table } from './table.ts';
 
@@ -80,12 +80,13 @@ const overOnNodes = select(metrics.nodePods.name, inClusters, 'group="exceeds_re
 
 export const overRequestGraph = sinceInstall({
   title: 'Pods over request, whole cluster',
-  description: 'Of the pickers, only that for clusters applies. It includes the pods without a request.',
+  description:
+    "The sum of each node's highest count in each step, including the pods without a request. Of the pickers, only that for clusters applies.",
   width: 24,
   height,
   lines: {
     'In the whole cluster': {
-      exprAt: (at) => `sum(${maxBy(`${nodeKey}, qos_class`, at(overOnNodes))}) or 0 * count(${at(hasPeaks)})`,
+      expr: `sum(${maxBy(`${nodeKey}, qos_class`, inStep('max', overOnNodes))}) or 0 * count(${inStep('max', hasPeaks)})`,
       color: colors.over,
     },
   },

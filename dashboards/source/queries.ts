@@ -38,6 +38,14 @@ export const workloadValue = ({ name }: Named, matchers = ofChosenWorkloads): st
 export const headroomOf = (matchers: string): string =>
   `min by (${nodeKey}) (${select(metrics.nodeEvictionHeadroom.name, matchers)})`;
 
+/** For graphs of headroom, because a shortage can begin and end between two points. */
+export const lowestOfNode = ({ name }: Named, matchers: string): string =>
+  `min by (${nodeKey}) (${inStep('min', select(name, matchers))})`;
+
+/** For graphs of usage. */
+export const highestBy = (key: string, { name }: Named, matchers: string): string =>
+  maxBy(key, inStep('max', select(name, matchers)));
+
 /** The comparator group of each pod. */
 export const groupOf = (matchers: string): string =>
   select(metrics.podComparatorGroup.name, 'basis="now"', matchers);
@@ -89,15 +97,6 @@ export const nextPodOf = (matchers: string): string =>
  * was installed.
  */
 export const atEnd = (selector: string): string => `${selector} @ \${${'__to:date:seconds'}}`;
-
-/** Builds a query whose selectors all pass through `at`, which can move them in time. */
-export type MovableQuery = (at: (selector: string) => string) => string;
-
-/** The last point has the present value. Otherwise, a graph would be empty until the first whole step after an install. */
-export function upToPresent(exprAt: MovableQuery): string {
-  const isLastStep = `vector(time()) > \${${'__to:date:seconds'}} - $__interval_ms / 1000`;
-  return `(${exprAt(atEnd)}) and on () ${isLastStep} or ${exprAt((selector) => selector)}`;
-}
 
 /** Over the step that starts at each point. With the step before, a week would lack up to its last hour. */
 export const inStep = (kind: 'min' | 'max' | 'last', selector: string): string =>

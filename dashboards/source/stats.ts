@@ -44,6 +44,13 @@ export function stat({ expr, legend, shown, ...spec }: Stat): StatBuilder {
   return shown === undefined ? panel : panel.mappings(mappings(shown));
 }
 
+/** The sum over all steps of the time range. */
+export function rangeTotal({ expr, ...spec }: Stat): StatBuilder {
+  return emptyStat(spec)
+    .withTarget(query('A', expr).range())
+    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['sum']).values(false).fields(''));
+}
+
 interface Named {
   /** It may hold labels: `{{pod}}`. */
   readonly name: string;

@@ -48,6 +48,7 @@ import {
   variableQueries,
 } from './store.ts';
 
+const killsTitle = 'Last OOM kill of each container';
 const clustersTitle = 'Request and step in each cluster';
 
 describe('the committed dashboards', () => {
@@ -133,7 +134,7 @@ describe('the committed dashboards', () => {
       .flatMap(({ fieldConfig }) => fieldConfig.overrides)
       .map((override) => JSON.stringify(override))
       .filter((text) => text.includes('"options":"Workload"'));
-    expect(columns).toHaveLength(4);
+    expect(columns).toHaveLength(5);
     for (const column of columns) expect(column).toContain('/d/evictrank-workload?');
   });
 
@@ -257,6 +258,10 @@ describe('the committed dashboards', () => {
       metrics.workloadMemoryUnused,
       metrics.oomKills,
       metrics.busiestSpareNodes,
+      metrics.clusterPeakRequests,
+      metrics.clusterPeak,
+      metrics.namespaceUnused,
+      metrics.namespaceMissing,
       metrics.workloadTotalExcess,
       metrics.qosInversions,
       metrics.priorityPods,
@@ -323,11 +328,12 @@ const emptyByDesign: Readonly<Record<string, string>> = {
   'workload.json, Usage of each pod, E': 'no earlier peak holds its request',
   'workload.json, Usage of each pod, G': 'its containers restart',
   'workload.json, Pods in each group, A': 'its pods have stats',
+  'workload.json, Request per pod, C': 'its request is not lowered',
   'workload.json, Pods in each group, D': 'its pods can be evicted',
   'node.json, Disk by pod, B': 'tied with A',
   'node.json, Disk by pod, C': 'tied with A',
   'node.json, Disk by pod, E': 'tied with D',
-  'node.json, OOM kills, A': 'this node evicts in time; the test of kills chooses another',
+  [`node.json, ${killsTitle}, A`]: 'this node evicts in time; the test of kills chooses another',
   'node.json, Order for memory, E': 'every node has a memory threshold',
 };
 
@@ -586,7 +592,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(Object.values(tile)).toEqual(['None known']);
   });
 
-  test("Capacity mentions a failure only for the pool that can't survive one", async () => {
+  test("Capacity says for each pool what happens if a node fails", async () => {
     const texts = Object.entries({ tight: 0, roomy: 2 }).flatMap(([pool, spare]) => [
       `${metrics.poolBusiestSpareNodes.name}{pool="${pool}"} ${spare}`,
       `${metrics.poolSpareInfo.name}{pool="${pool}",limit="cpu"} 1`,
@@ -597,7 +603,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     const rows = await rowsOf('capacity.json', 'Pools', { ...store, prometheus });
     expect(Object.fromEntries(rows.map((row) => [row.Pool, row['If a node fails']]))).toEqual({
       tight: "CPU requests don't fit",
-      roomy: '–',
+      roomy: 'Its pods fit elsewhere',
     });
   });
 
@@ -741,10 +747,10 @@ describe('on a real Prometheus with the demo cluster', () => {
     // 12 minutes ago, seen up to a scrape later.
     expect(minutesAgo).toBeLessThanOrEqual(12);
     expect(minutesAgo).toBeGreaterThanOrEqual(8);
-    const kills = await rowsOf('cluster.json', 'OOM kills');
+    const kills = await rowsOf('cluster.json', killsTitle);
     const killed = kills.find(({ Pod }) => Pod?.startsWith('transcoder'));
     const [placed] = await ask(store, { expr: `kube_pod_info{pod="${killed?.Pod}"}`, instant: true });
-    expect(await rowsOf('node.json', 'OOM kills', store, placed?.metric.node ?? '')).toContainEqual(killed);
+    expect(await rowsOf('node.json', killsTitle, store, placed?.metric.node ?? '')).toContainEqual(killed);
   });
 
   test('Node leads with the disk during a disk incident', async () => {
@@ -805,7 +811,7 @@ describe('on a real Prometheus with the demo cluster', () => {
       expect(Object.keys(await tiles('Step to take'))).toEqual([
         expect.stringContaining('see below for the others'),
       ]);
-      expect(Object.keys(await tiles('Request per pod'))).toHaveLength(2);
+      expect(Object.keys(await tiles('Request per pod'))).toHaveLength(3);
       const rows = await rowsAt(twins, { file: 'workload.json', title: clustersTitle, choice });
       const steps = rows.map(({ Cluster, Status }) => `${Cluster} ${Status}`);
       expect(new Set(steps)).toEqual(new Set(['east Lower', 'west Lower']));

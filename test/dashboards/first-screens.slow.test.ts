@@ -128,6 +128,8 @@ describe('three healthy nodes', () => {
     }
     expect(empty).toEqual({
       [changeTableTitle]: expect.stringMatching(/^No chosen workload needs a change/),
+      'Evictions in time range': 'None recorded',
+      'Questions for owners, all pools': expect.stringMatching(/^No decision is open/),
       'Evictions and OOM kills': 'None recorded by the kubelets or kube-state-metrics',
       'Where requests can be lowered, all pools': expect.stringMatching(/^No request can be lowered/),
       'Ratio alerts': 'None seen',
@@ -157,10 +159,10 @@ describe('three healthy nodes', () => {
     );
   });
 
-  test('Capacity mentions no failure, because the pool survives one', async () => {
+  test('Capacity says that the pool survives a failure', async () => {
     const [pool] = await rowsAt(store, { file: 'capacity.json', title: 'Pools' });
     expect(pool).toMatchObject({ Pool: 'general', Nodes: '3', 'Can remove': 'None' });
-    expect(pool).toHaveProperty('If a node fails', '–');
+    expect(pool).toHaveProperty('If a node fails', 'Its pods fit elsewhere');
   });
 
   test('no tile has a count before the install', async () => {

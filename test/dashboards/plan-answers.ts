@@ -12,7 +12,7 @@ import { startPrometheusWith } from '../support/prometheus.ts';
 import { dueFlags, type ReviewJson, reviewOutput } from '../support/review.ts';
 import { scrapedSeries } from './exported-history.ts';
 import { panelOf, rowsAt, valuesAt } from './shown.ts';
-import { answersOf, choices, type Store } from './store.ts';
+import { answersOf, choices, isReal, type Store } from './store.ts';
 
 const file = 'workloads.json';
 
@@ -66,8 +66,43 @@ export function planAnswers(storeOf: () => Store): void {
         await rowsAt(storeOf(), { ...place, title: 'Nodes of each pool', choice: { pool } }),
       ).toHaveLength(nodes);
     }
-    const [freed] = await answersOf(storeOf(), panelOf(place.file, 'Freed by patches, all pools'));
-    expect(freed?.series[0]?.samples[0]?.[1]).toBe(review.plan?.freedBytes);
+  });
+
+  test('has its totals on Capacity, in the tile and in each table', async () => {
+    const sumsOf = async (title: string) =>
+      (await answersOf(storeOf(), panelOf('capacity.json', title))).map(({ series }) =>
+        series.filter(isReal).reduce((sum, { samples }) => sum + Number(samples[0]?.[1]), 0),
+      );
+    const { freedBytes, addedBytes } = review.plan ?? {};
+    const heldBytes = review.savings?.reduce((sum, { bytes, readyBytes }) => sum + bytes - readyBytes, 0);
+    expect(await sumsOf('Patches, all pools')).toEqual([freedBytes, addedBytes]);
+    for (const group of ['team', 'namespace'])
+      expect(await sumsOf(`Memory requests by ${group}, all pools`)).toEqual([
+        freedBytes,
+        heldBytes,
+        addedBytes,
+      ]);
+  });
+
+  test('has its verdict and its decisions on Capacity', async () => {
+    const [verdict] = await rowsAt(storeOf(), { file: 'capacity.json', title: 'Is there enough memory?' });
+    expect(verdict?.Verdict).toContain(review.capacity?.[0]?.summary[0]);
+    const asked = review.workloads.flatMap(({ workload, decision }) =>
+      decision ? `${workload}: ${decision.question}` : [],
+    );
+    const rows = await rowsAt(storeOf(), { file: 'capacity.json', title: 'Questions for owners, all pools' });
+    expect(asked.length).toBeGreaterThan(1);
+    expect(rows.map(({ Workload, Question }) => `${Workload}: ${Question}`).sort()).toEqual(asked.sort());
+    const tile = await valuesAt(storeOf(), { file: 'capacity.json', title: 'Open decisions' });
+    expect(Object.values(tile)).toEqual([String(asked.length)]);
+  });
+
+  test('names no covered days for a raise', async () => {
+    expect(await ofWorkload('Request per pod', 'batch', 'hourly-etl')).not.toHaveProperty('It covers');
+  });
+
+  test('counts no pod over its request for a job between runs', async () => {
+    expect(Object.values(await ofWorkload('Pods over request', 'batch', 'hourly-etl'))).toEqual(['None']);
   });
 
   test('has its unused memory on Capacity, by what is in the way', async () => {
@@ -126,6 +161,7 @@ export function planAnswers(storeOf: () => Store): void {
     const planned = review.workloads.find(({ workload }) => workload === 'report-builder');
     expect(await ofWorkload('Request per pod', 'analytics', 'report-builder')).toEqual({
       Request: '4096 Mi',
+      'It covers': '1 day',
       'New request': `${(planned?.plannedRequestBytes ?? 0) / mebibyte} Mi`,
     });
     expect(await ofWorkload('Usage of each pod', 'analytics', 'report-builder')).toHaveProperty(

@@ -191,7 +191,6 @@ export const choices = {
   group: '.*',
   pool: '.*',
   priority: '1000',
-  default_from: 'now-7d',
   node: caseNodes.underPressure,
 } as const;
 
@@ -216,7 +215,6 @@ export function interpolate(
   const values: Chosen = {
     ...chosen,
     '__to:date:seconds': String(endSeconds),
-    __url_time_range: 'from=now-7d&to=now',
     __range: `${rangeSeconds}s`,
     __range_s: String(rangeSeconds),
     __interval_ms: String(stepSeconds * 1000),

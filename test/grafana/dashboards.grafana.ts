@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { diskNode } from '../../demo/cluster/disk-incident.ts';
 import { dayMs } from '../../demo/cluster/units.ts';
 import { findFreePort } from '../../demo/loopback.ts';
+import type { PoolList } from '../../src/show/answers/pools/pools.ts';
 import type { WorkloadRatios } from '../../src/show/answers/workloads/workload-ratios.ts';
 import { metrics } from '../../src/show/service/metrics/catalogue.ts';
 import type { Store } from '../dashboards/store.ts';
@@ -80,6 +81,12 @@ describe('the demo', () => {
     await demo?.stop();
   });
 
+  /** The dashboards have the default port, on which another service may run. */
+  async function openInPage(link: Locator): Promise<void> {
+    const { hash } = new URL(`${await link.getAttribute('href')}`);
+    await tab.page.goto(`${demo.service.url}/${hash}`);
+  }
+
   const transcoder = 'var-namespace=media&var-workload=transcoder';
   opensEveryDashboard('demo', transcoder);
 
@@ -135,10 +142,128 @@ describe('the demo', () => {
     expect(await tab.rowsOf('First in line on each node')).not.toEqual([]);
   });
 
+  const timeOf = (atMs: number): string => new Date(atMs).toISOString().slice(11, 16);
+  const minutesApart = (cell: string, atMs: number): number =>
+    Math.abs(Date.parse(`${cell.replace(',', ` ${new Date(atMs).getUTCFullYear()}`)} UTC`) - atMs) / 60_000;
+
+  test.each([0, 1, 3, 5])(
+    'has the evictions and last kills of the day %i days ago in its tables',
+    async (days) => {
+      const { nodes, pods, nowMs } = demo.cluster;
+      // The service records an end within five minutes.
+      const toMs = Math.min(nowMs, (Math.floor(nowMs / dayMs) - days + 1) * dayMs);
+      const fromMs = toMs - dayMs;
+      const isSure = (atMs: number): boolean => atMs > fromMs && atMs < toMs - 5 * 60_000;
+      await tab.open(`/d/evictrank-cluster?from=${fromMs}&to=${toMs}`);
+      await tab.showAll(laptop.width);
+      const evictedMs = nodes.flatMap(({ evictedMs }) => evictedMs).filter(isSure);
+      const evicted = await tab.allRowsOf('Evicted pods');
+      for (const atMs of evictedMs)
+        expect
+          .soft(
+            evicted.some(({ Ended = '' }) => minutesApart(Ended, atMs) <= 2),
+            timeOf(atMs),
+          )
+          .toBe(true);
+      const killed = await tab.allRowsOf('Last OOM kill of each container');
+      for (const { name, containers } of pods) {
+        const kills = containers
+          .flatMap(({ restarts }) => restarts)
+          .filter(({ reason }) => reason === 'OOMKilled');
+        const lastMs = Math.max(...kills.map(({ atMs }) => atMs).filter((atMs) => atMs <= toMs));
+        if (!isSure(lastMs)) continue;
+        const { Ended = '' } = killed.find(({ Pod }) => Pod === name) ?? {};
+        expect.soft(minutesApart(Ended, lastMs), `${name} at ${timeOf(lastMs)}`).toBeLessThanOrEqual(2);
+      }
+      expect(killed).not.toEqual([]);
+    },
+  );
+
+  describe('a node that evicted pods over six hours ago', () => {
+    const name = 'ip-10-0-2-77';
+
+    test('has a headroom of 0 or less in the week of Cluster', async () => {
+      await tab.open('/d/evictrank-cluster');
+      await tab.showAll(laptop.width);
+      const legend = await tab.panel('Headroom over time').getByRole('row', { name }).innerText();
+      expect(Number.parseFloat(legend.trim().split(/\s+/).at(-1) ?? '')).toBeLessThanOrEqual(0);
+    });
+
+    test('shows them after the link from an eviction', async () => {
+      await tab.open('/d/evictrank-cluster');
+      await tab.showAll(laptop.width);
+      await tab.allRowsOf('Evicted pods');
+      const link = nameIn('Evicted pods', name);
+      await link.scrollIntoViewIfNeeded();
+      expect(await follow(link, /^Node: /)).toMatchObject({
+        board: 'node',
+        node: name,
+        range: 'Last 7 days',
+      });
+      expect(await tab.panel('Evictions in time range').innerText()).toMatch(/\b3$/);
+      await tab.showAll(laptop.width);
+      expect(await tab.rowsOf('Evicted pods')).toHaveLength(3);
+      const legend = await tab.panel('Headroom over time').getByRole('row', { name: 'Memory' }).innerText();
+      expect(Number.parseFloat(legend.trim().split(/\s+/).at(-1) ?? '')).toBeLessThanOrEqual(0);
+    });
+  });
+
+  test('keeps six hours that were chosen after the menu of Node', async () => {
+    await tab.open('/d/evictrank-node?from=now-24h&to=now');
+    await followMenu('Workloads');
+    await tab.click(tab.page.getByTestId('data-testid TimePicker Open Button'));
+    await tab.click(tab.page.getByText('Last 6 hours'));
+    expect(await follow(nameIn(ratios, 'ingress'))).toMatchObject({
+      board: 'workload',
+      range: 'Last 6 hours',
+    });
+  });
+
+  test('begins Capacity with the verdict of the API, and leads to each answer', async () => {
+    const { capacity, plan } = (await (await fetch(`${demo.service.url}/api/v1/pools`)).json()) as PoolList;
+    await tab.open('/d/evictrank-capacity');
+    expect(await tab.panel('Is there enough memory?').innerText()).toContain(capacity?.[0]?.summary[0]);
+    expect(await tab.panel('Open decisions').innerText()).toContain(plan?.decisions);
+    await tab.showAll(laptop.width);
+    const link = tab
+      .panel(/^Questions for owners/)
+      .getByRole('link', { name: /\?$/ })
+      .first();
+    const question = await link.innerText();
+    await openInPage(link);
+    expect(await tab.page.getByRole('region', { name: 'Decision' }).innerText()).toContain(question);
+  });
+
+  test('links from a kill to its history, and from a team to its workloads', async () => {
+    await tab.open('/d/evictrank-cluster');
+    await tab.showAll(laptop.width);
+    const link = tab
+      .panel(/^Last OOM kill/)
+      .getByRole('gridcell')
+      .getByRole('link')
+      .first();
+    await openInPage(link);
+    await expect.poll(() => tab.page.getByRole('main').innerText()).toMatch(/\d+ OOM kills?/);
+    await tab.open('/d/evictrank-capacity');
+    await tab.showAll(laptop.width);
+    const [{ Team: team = '' } = {}] = await tab.rowsOf(/by team/);
+    expect(await follow(nameIn(/by team/, team))).toMatchObject({ board: 'workloads', team });
+    expect(await tab.rowsOf(ratios)).not.toEqual([]);
+  });
+
+  test.each([
+    ['var-namespace=media', 'namespace=media'],
+    ['var-namespace=media&var-namespace=shop', 'namespace=$'],
+  ])('passes %s on to the page', async (chosen, filter) => {
+    await tab.open(`/d/evictrank-workloads?${chosen}`);
+    const link = tab.page.getByRole('link', { name: 'Open in evictrank' }).first();
+    expect(await link.getAttribute('href')).toMatch(new RegExp(`#/workloads\\?cluster=&team=&${filter}`));
+  });
+
   describe.each([
-    { name: "its target's range", range: '', week: 'Last 7 days', hours: 'Last 6 hours' },
-    { name: 'a chosen range', range: yesterday, week: 'Yesterday', hours: 'Yesterday' },
-  ])('opens $name', ({ range, week, hours }) => {
+    { range: '', week: 'Last 7 days' },
+    { range: yesterday, week: 'Yesterday' },
+  ])('keeps the range "$week"', ({ range, week }) => {
     test('from a workload, a tile and an hour', async () => {
       await tab.open(`/d/evictrank-workloads?${range}`);
       const workload = { board: 'workload', range: week, cluster: '$__all' };
@@ -166,7 +291,7 @@ describe('the demo', () => {
       expect(await follow(nameIn(title, node), /^Node: /)).toMatchObject({
         board: 'node',
         node,
-        range: hours,
+        range: week,
       });
       await followMenu('Workloads');
       expect(await follow(nameIn(ratios, 'ingress'))).toMatchObject({ board: 'workload', range: week });
@@ -209,10 +334,7 @@ describe('the demo', () => {
     { path: 'cluster', cell: 'report-scratch', heading: 'report-scratch' },
   ])('links from $path to the page of $heading', async ({ path, cell, heading }) => {
     await tab.open(`/d/evictrank-${path}`);
-    const link = tab.page.getByRole('link', { name: cell ?? 'Open in evictrank' }).first();
-    // The dashboards have the default port, on which another service may run.
-    const { hash } = new URL(`${await link.getAttribute('href')}`);
-    await tab.page.goto(`${demo.service.url}/${hash}`);
+    await openInPage(tab.page.getByRole('link', { name: cell ?? 'Open in evictrank' }).first());
     await expect.poll(() => tab.page.getByRole('heading', { level: 1 }).innerText()).toContain(heading);
   });
 

@@ -22,6 +22,8 @@ export interface Tab {
   panel(title: string | RegExp): Locator;
   /** The rows of a table that are in sight, by column. */
   rowsOf(title: string | RegExp): Promise<Record<string, string>[]>;
+  /** The same for all rows. It leaves the table scrolled to its end. */
+  allRowsOf(title: string | RegExp): Promise<Record<string, string>[]>;
   /** Errors since the last call, and all that is cut off. */
   faults(): Promise<string[]>;
 }
@@ -68,6 +70,14 @@ export async function openTab(browser: Browser, grafanaUrl: string, nowSeconds?:
   const panel = (title: string | RegExp): Locator =>
     page.locator(panels).filter({ has: page.getByRole('heading', { name: title, exact: true }) });
 
+  async function rowsOf(title: string | RegExp): Promise<Record<string, string>[]> {
+    const titles = await panel(title).getByRole('columnheader').allTextContents();
+    const cells = await panel(title).getByRole('gridcell').allTextContents();
+    return Array.from({ length: cells.length / titles.length }, (_, row) =>
+      Object.fromEntries(titles.map((name, i) => [name, cells[row * titles.length + i] ?? ''])),
+    );
+  }
+
   return {
     page,
     settle,
@@ -92,12 +102,18 @@ export async function openTab(browser: Browser, grafanaUrl: string, nowSeconds?:
       await page.mouse.move(0, 0);
       await settle();
     },
-    async rowsOf(title) {
-      const titles = await panel(title).getByRole('columnheader').allTextContents();
-      const cells = await panel(title).getByRole('gridcell').allTextContents();
-      return Array.from({ length: cells.length / titles.length }, (_, row) =>
-        Object.fromEntries(titles.map((name, i) => [name, cells[row * titles.length + i] ?? ''])),
-      );
+    rowsOf,
+    async allRowsOf(title) {
+      const first = await rowsOf(title);
+      if (first.length === 0) return first;
+      await panel(title)
+        .getByRole('grid')
+        .evaluate((grid) => grid.scrollBy(0, grid.scrollHeight));
+      await settle();
+      // Grafana draws a few rows more than are in sight, which is enough for the demo's short tables.
+      return [
+        ...new Map([...first, ...(await rowsOf(title))].map((row) => [JSON.stringify(row), row])).values(),
+      ];
     },
     async faults() {
       const failed = page.locator(panels).filter({ has: page.getByTestId('data-testid Panel status error') });

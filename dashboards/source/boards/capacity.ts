@@ -2,12 +2,16 @@ import { maxBy, minBy, select, sumBy } from '../../../src/base/prometheus/promql
 import { reviewCommand, savingReasons } from '../../../src/plan/review/saving-table.ts';
 import type { PoolVerdict, SpareLimit } from '../../../src/rank/cluster/pools/pool-figures.ts';
 import { workloadKey } from '../../../src/show/alerts/promql.ts';
+import { supplies } from '../../../src/show/answers/pools/pool-summary.ts';
 import { type MetricFamily, metrics } from '../../../src/show/service/metrics/catalogue.ts';
+import { column } from '../columns.ts';
+import { orZero, patchChange } from '../fit-queries.ts';
 import { choice, idOf, layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
-import { colors, counted, nodeFailures, type Shown, type Worded, zeroIsNone } from '../look.ts';
-import { sinceInstall } from '../panels.ts';
-import { inClusters, type MovableQuery } from '../queries.ts';
+import { colors, counted, mappings, nodeFailures, type Shown, type Worded, zeroIsNone } from '../look.ts';
+import { fixedColor, sinceInstall } from '../panels.ts';
+import { noTeam } from '../pickers.ts';
+import { highestBy, inClusters, labeled, workloadValue } from '../queries.ts';
 import { stat, statRow, textSizes } from '../stats.ts';
 import { type Columns, table } from '../table.ts';
 
@@ -28,8 +32,8 @@ const afterMeaning =
   'Up to this many nodes can be removed once the requests are changed as `evictrank review` advises, including those that can be removed now.';
 const failureMeaning =
   'The fullest nodes are assumed to fail, at the busiest time of the window, 7 days by default. A pool can often give up more nodes than that, because you choose which.';
-const wasteMeaning =
-  'Unused is what workloads request above their peak. The patches of `evictrank review` free less, because each request keeps a margin. Reductions that need a decision first, or are unsafe, have no patch and are not counted.';
+const patchMeaning =
+  'What the patches of `evictrank review` do. A change that needs a decision first, or is unsafe, has no patch.';
 
 /** In place of a count. */
 const scales = -1;
@@ -50,6 +54,34 @@ function totalOf(metric: MetricFamily): string {
 const removalTile = { ...removalLook, noValue: 'Unknown', width: 5 } as const;
 const totalMeaning = 'The sum over the chosen pools that have a count.';
 
+const added = `(${patchChange(inClusters)} > 0)`;
+const decision = `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, question`, select(metrics.workloadDecision.name, inClusters))})`;
+
+const verdictText = `bottomk by (cluster) (1, ${minBy('cluster, text', select(metrics.capacityVerdict.name, inClusters))})`;
+const supplyColors = { short: colors.bad, unknown: colors.neutral, enough: colors.good };
+
+/** A table, because a tile has no room for the sentences of several clusters. */
+const verdict = table({
+  title: 'Is there enough memory?',
+  description:
+    'The verdict of `evictrank review` on all pools of each cluster, in the window of 7 days by default.',
+  width: 24,
+  height: 3,
+  hasSentences: true,
+  sortBy: 'Level',
+  columns: {
+    Level: {
+      expr: verdictText,
+      shown: Object.fromEntries(supplies.map((id, i) => [i + 1, { text: '●', color: supplyColors[id] }])),
+      pixels: 50,
+    },
+    Verdict: { label: 'text', isFiltered: false },
+  },
+})
+  .showHeader(false)
+  // Its sentence has the figures of that tile, which links name.
+  .id(idOf({ type: 'stat', title: 'Peaks, all pools' }));
+
 const headline = [
   stat({
     ...removalTile,
@@ -65,27 +97,29 @@ const headline = [
     expr: totalOf(metrics.poolRemovableNodesAfterPlan),
   }),
   statRow({
-    title: 'Peaks, all pools',
-    description:
-      "The highest shares of the whole cluster's allocatable memory that pods requested and used in the window. Of several clusters, the highest.",
-    noValue: 'Unknown',
-    width: 5,
-    values: [
-      { name: 'Requested', expr: `max(${select(metrics.clusterPeakRequests.name, inClusters)})` },
-      { name: 'Used', expr: `max(${select(metrics.clusterPeak.name, inClusters)})` },
-    ],
-    ...share,
-  }),
-  stat({
-    title: 'Freed by patches, all pools',
-    description: wasteMeaning,
-    shown: zeroIsNone,
-    level: 'anyIsWithin',
+    title: 'Patches, all pools',
+    description: patchMeaning,
     noValue: 'No plan yet',
     width: 7,
-    expr: `sum(${ofNamespace(metrics.namespaceFreed)})`,
     ...bytes,
-  }).id(idOf({ type: 'stat', title: 'Can be freed, all pools' })),
+    values: [
+      { name: 'Free', expr: `sum(${ofNamespace(metrics.namespaceFreed)})` },
+      { name: 'Add', expr: orZero(`sum(${added})`) },
+    ],
+  })
+    .overrideByQuery('A', [fixedColor(colors.within)])
+    .overrideByQuery('B', [fixedColor(colors.over)])
+    .mappings(mappings(zeroIsNone))
+    .id(idOf({ type: 'stat', title: 'Can be freed, all pools' })),
+  stat({
+    title: 'Open decisions',
+    description: "Questions that only a workload's owner can answer. Click the number to answer them.",
+    noValue: 'No plan yet',
+    width: 5,
+    shown: zeroIsNone,
+    level: 'anyIsWarning',
+    expr: orZero(`count(${decision})`),
+  }).overrideByFieldType('number', [{ id: 'links', value: links.decisions }]),
 ].map((panel) => panel.height(3).text(textSizes(14, 26)));
 
 /** Each says what it is about, because "full" and "balanced" would be read as statements about usage. */
@@ -120,9 +154,11 @@ const plain = (texts: Readonly<Record<string, string>>): Shown =>
 const labelsOf = ({ name }: MetricFamily, labels: string): string =>
   `topk by (${poolKey}) (1, ${maxBy(`${poolKey}, ${labels}`, select(name, inPools))})`;
 
+const busiestSpare = ofPool(metrics.poolBusiestSpareNodes);
+
 const pools = table({
   title: 'Pools',
-  description: `Peaks are shares of the memory that was allocatable at that time. Can remove: ${removalMeaning} After changes: ${afterMeaning} The last column has a text only if a pool can't survive the failure of a node.`,
+  description: `Peaks are shares of the memory that was allocatable at that time. Can remove: ${removalMeaning} After changes: ${afterMeaning}`,
   width: 24,
   height: 8,
   hasSentences: true,
@@ -139,74 +175,86 @@ const pools = table({
     Verdict: { label: 'verdict', from: labelsOf(metrics.poolInfo, 'verdict'), shown: verdicts, pixels: 126 },
     'If a node fails': {
       label: 'limit',
-      from: `${labelsOf(metrics.poolSpareInfo, 'limit')} and on (${poolKey}) ${ofPool(metrics.poolBusiestSpareNodes)} == 0`,
-      shown: plain(limits),
+      from: `${labeled(`${busiestSpare} > 0`, 'limit', 'survives')} or ${labelsOf(metrics.poolSpareInfo, 'limit')} and on (${poolKey}) ${busiestSpare} == 0`,
+      shown: plain({ ...limits, survives: 'Its pods fit elsewhere' }),
       isFiltered: false,
       pixels: 136,
     },
   },
 });
 
-function sumOfPools({ name }: MetricFamily): MovableQuery {
-  return (at) => `sum(${maxBy(poolKey, at(select(name, inPools)))})`;
-}
+const sumOfPools = (metric: MetricFamily): string => `sum(${highestBy(poolKey, metric, inPools)})`;
 
 const poolWeek = sinceInstall({
   title: 'Memory of $pool',
   description:
-    'The sums over the nodes of the pool. The Capacity tab of the web UI has the whole week from the start.',
+    'The highest sums over the nodes of the pool in each step. The Capacity tab of the web UI has the whole week from the start.',
   width: 24,
   height: 7,
   ...bytes,
   decimals: 0,
   lines: {
-    Allocatable: { exprAt: sumOfPools(metrics.poolAllocatable), color: colors.neutral },
-    Requested: { exprAt: sumOfPools(metrics.poolRequests), color: colors.other },
-    Used: { exprAt: sumOfPools(metrics.poolUsage), color: colors.within },
+    Allocatable: { expr: sumOfPools(metrics.poolAllocatable), color: colors.neutral },
+    Requested: { expr: sumOfPools(metrics.poolRequests), color: colors.other },
+    Used: { expr: sumOfPools(metrics.poolUsage), color: colors.within },
   },
 })
   .repeat('pool')
   .maxPerRow(4);
 
-function wasteColumns(sum: (vector: string) => string): Columns {
+const held = workloadValue(metrics.workloadSaving, `${inClusters},reason!="ready"`);
+const teamOfWorkload = `topk by (${workloadKey}) (1, ${maxBy(`${workloadKey}, team`, select(metrics.workloadTeam.name, inClusters))})`;
+
+/** @param sum adds up a vector that has the labels of namespaces and teams. */
+function patchColumns(sum: (vector: string) => string): Columns {
   const amount = { ...bytes, shown: zeroIsNone };
+  const freed = sum(ofNamespace(metrics.namespaceFreed));
+  const ofWorkloads = (vector: string): string =>
+    `${sum(`${vector} * on (${workloadKey}) group_left (team) ${teamOfWorkload} or on (${workloadKey}) ${vector}`)} or 0 * ${freed}`;
   return {
-    'Freed by patches': {
-      expr: sum(ofNamespace(metrics.namespaceFreed)),
-      ...amount,
-      level: 'anyIsWithin',
-      pixels: 100,
-    },
-    'Unused at peak': { expr: sum(ofNamespace(metrics.namespaceUnused)), ...amount, pixels: 80 },
-    'Missing at peak': {
-      expr: sum(ofNamespace(metrics.namespaceMissing)),
-      ...amount,
-      level: 'anyIsOver',
-      pixels: 80,
-    },
+    'Freed by patches': { expr: freed, ...amount, level: 'anyIsWithin', pixels: 100 },
+    'Held back': { expr: ofWorkloads(held), ...amount, pixels: 80 },
+    'To add': { expr: ofWorkloads(added), ...amount, level: 'anyIsOver', pixels: 80 },
   };
 }
 
-const wasteTable = { width: 12, height: 7, sortBy: 'Freed by patches', descending: true } as const;
-const columnMeanings = `${wasteMeaning} Missing is what the peaks of workloads exceed their requests by.`;
+const patchTable = { width: 12, height: 7, sortBy: 'Freed by patches', descending: true } as const;
+const columnMeanings = `${patchMeaning} Held back is what lower requests could free in addition.`;
 
 const teams = table({
-  ...wasteTable,
+  ...patchTable,
   title: 'Memory requests by team, all pools',
   description: `Teams need --team-label. ${columnMeanings}`,
   columns: {
-    Team: { label: 'team' },
-    ...wasteColumns((vector) => `label_replace(${sumBy('team', vector)}, "team", "(no team)", "team", "")`),
+    Team: { label: 'team', links: links.team },
+    ...patchColumns((vector) => `label_replace(${sumBy('team', vector)}, "team", "${noTeam}", "team", "")`),
   },
 });
 
 const namespaces = table({
-  ...wasteTable,
+  ...patchTable,
   title: 'Memory requests by namespace, all pools',
   description: columnMeanings,
   columns: {
     Namespace: { label: 'namespace', links: links.namespace, isFiltered: false },
-    ...wasteColumns((vector) => sumBy('cluster, namespace', vector)),
+    ...patchColumns((vector) => sumBy('cluster, namespace', vector)),
+  },
+});
+
+const decisions = table({
+  title: 'Questions for owners, all pools',
+  description:
+    'Click a question for its facts, and for the amount and risk of each answer. Difference is the memory between the two answers, for all pods.',
+  noValue: 'No decision is open, the plan is not ready',
+  width: 24,
+  height: 7,
+  sortBy: 'Difference',
+  descending: true,
+  columns: {
+    ...column.workload,
+    Kind: { label: 'workload_kind', isFiltered: false, pixels: 110 },
+    Question: { label: 'question', links: links.decision, isFiltered: false, pixels: 320 },
+    Difference: { expr: decision, ...bytes, pixels: 120 },
   },
 });
 
@@ -303,6 +351,6 @@ export const capacity = layOut({
   refresh: '15m',
   pagePath: 'capacity',
   variables: [variables.cluster, choice('pool', 'Pool', select(metrics.poolNodes.name, inClusters), 'all')],
-  answer: [...headline, pools, teams, namespaces, savings],
+  answer: [verdict, ...headline, pools, savings, decisions, teams, namespaces],
   details: { 'Each pool since the install': [poolWeek], 'Nodes, and the effect of the plan': [plan, nodes] },
 });

@@ -10,8 +10,15 @@ import { choice, idOf, layOut, variables } from '../layout.ts';
 import { limitPanel } from '../limit-panel.ts';
 import { counted, nodeFailures, states, yesIsBad } from '../look.ts';
 import { nextPods } from '../next-pods.ts';
-import { timeSeries, week } from '../panels.ts';
-import { headroomOf, inClusters, inNamespaces, nodeValue, sortableStateOf } from '../queries.ts';
+import { minStep, timeSeries, week } from '../panels.ts';
+import {
+  headroomOf,
+  inClusters,
+  inNamespaces,
+  lowestOfNode,
+  nodeValue,
+  sortableStateOf,
+} from '../queries.ts';
 import { stat, textSizes } from '../stats.ts';
 import { table } from '../table.ts';
 
@@ -41,16 +48,16 @@ const drawn = `less than ${100 * drawnShare}%`;
 const trend = timeSeries({
   title: 'Headroom over time',
   isHeadroom: true,
-  description: `The five nodes that came closest to a threshold for memory or disk, while they had ${drawn} of their capacity left. Below 0 the kubelet evicts pods.`,
+  description: `The five nodes that came closest to a threshold for memory or disk, while they had ${drawn} of their capacity left. Each point is the lowest value of its step. Below 0 the kubelet evicts pods.`,
   noValue: `No node is known to have had ${drawn} left`,
   width: 24,
   height: 8,
   unit: 'percentunit',
   leading: {
     legend: '{{cluster}} {{node}}',
-    expr: `${nodeValue(metrics.nodeDangerDistanceRatio, inClusters)} < ${drawnShare}`,
+    expr: `${lowestOfNode(metrics.nodeDangerDistanceRatio, inClusters)} < ${drawnShare}`,
   },
-});
+}).interval(minStep);
 
 const allNodes = table({
   title: 'Nodes',

@@ -9,13 +9,14 @@ import { countedEvictions } from '../ending-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
 import { layOut, marks, variables } from '../layout.ts';
 import { colors, states } from '../look.ts';
-import { barGauge, timeSeries } from '../panels.ts';
+import { barGauge, hoursOfWeek, minStep, timeSeries } from '../panels.ts';
 import {
   afterCluster,
-  atEnd,
   evictableOf,
   headroomOf,
+  highestBy,
   labeled,
+  lowestOfNode,
   nextPodOf,
   nodeValue,
   onNode,
@@ -24,7 +25,7 @@ import {
   stateOf,
 } from '../queries.ts';
 import { knownPodRanks, podRanks, rankMeaning, rankNames } from '../ranks.ts';
-import { nameStat, stat, textSizes, tile } from '../stats.ts';
+import { nameStat, rangeTotal, stat, textSizes, tile } from '../stats.ts';
 import { table } from '../table.ts';
 
 const usage = podValue(metrics.podMemoryUsage, onNode);
@@ -61,7 +62,7 @@ const verdict = [
   tile({
     title: 'State',
     description:
-      'The state of the worst signal of this node. The panels next to it and the two below are about that signal.',
+      'The state of the worst signal of this node, at the end of the time range. The panels next to it and the two below are about that signal.',
     width: 4,
     expr: stateOf(onNode),
     legend: '{{cluster}} {{node}}',
@@ -105,14 +106,30 @@ const step = nameStat({
   description:
     'The safest command that helps against the first danger of this node. `kubectl evictrank NODE` has the further steps.',
   noValue: 'None known',
-  width: 24,
-  height: 2,
+  width: 18,
+  height: 3,
   expr: afterCluster(
     ':',
     `bottomk by (${nodeKey}) (1, ${select(metrics.dangerPosition.name, onNode, 'step!=""')})`,
   ),
   label: 'step',
 }).text(textSizes(15, 15));
+
+/** A kubelet's series may name its node only in `instance`. */
+const evictions = `${countedEvictions('node=~"$node|"')} and on (node) ${labeled('vector(1)', 'node', '$node')}`;
+
+const evicted = rangeTotal({
+  title: 'Evictions in time range',
+  description: 'As its kubelet counted them. The row "Details" names the pods.',
+  noValue: 'None recorded',
+  width: 6,
+  height: 3,
+  expr: `sum(${evictions}) > 0`,
+  level: 'anyIsBad',
+})
+  .maxDataPoints(hoursOfWeek)
+  .interval(minStep)
+  .text(textSizes(14, 26));
 
 const forDisk = 'cause=~".*fs.available"';
 const needsExporter =
@@ -173,12 +190,12 @@ const trends = [
     title: 'Headroom over time',
     isHeadroom: true,
     description:
-      "What is left until the nearest threshold, as a share of the capacity. Marks show evictions. Disk space and inodes need node-exporter; unless thresholds and paths are set, the kubelet's defaults are assumed.",
+      "The least that was left until the nearest threshold in each step, as a share of the capacity. Marks show evictions. Disk space and inodes need node-exporter; unless thresholds and paths are set, the kubelet's defaults are assumed.",
     noValue: 'Unknown. Run evictrank check',
     unit: 'percentunit',
     lines: {
-      '{{cluster}} Memory': `${headroomOf(onNode)} / (${nodeValue(metrics.nodeMemoryCapacity, onNode)} or ${nodeValue(metrics.nodeMemoryAllocatable, onNode)})`,
-      '{{cluster}} Disk': minBy(nodeKey, select(metrics.nodeDiskHeadroomRatio.name, onNode)),
+      '{{cluster}} Memory': `${lowestOfNode(metrics.nodeEvictionHeadroom, onNode)} / (${highestBy(nodeKey, metrics.nodeMemoryCapacity, onNode)} or ${highestBy(nodeKey, metrics.nodeMemoryAllocatable, onNode)})`,
+      '{{cluster}} Disk': lowestOfNode(metrics.nodeDiskHeadroomRatio, onNode),
     },
     colorsByEnding: { Memory: colors.within, Disk: colors.other },
   }),
@@ -187,24 +204,24 @@ const trends = [
     height: trendHeight,
     title: 'Memory by pod',
     description:
-      'Working sets of the five largest pods of the time range, and the memory of system services. With --metrics.compact, a pod has a line while it is one of the three largest or at risk.',
+      'The highest working set in each step, for the five largest pods of the time range and for system services. With --metrics.compact, a pod has a line while it is one of the three largest or at risk.',
     noValue: 'Unknown. Run evictrank check',
     ...bytes,
-    leading: { legend: podName, expr: usage },
-    lines: { '{{cluster}} System services': outsidePods },
+    leading: { legend: podName, expr: highestBy(podKey, metrics.podMemoryUsage, onNode) },
+    lines: { '{{cluster}} System services': highestBy(nodeKey, metrics.nodeMemoryOutsidePods, onNode) },
     colorsByEnding: { 'System services': colors.neutral },
   }),
-].map((panel) => panel.interval('1m'));
+].map((panel) => panel.interval(minStep));
 
 const diskTrend = timeSeries({
   width: 24,
   height: trendHeight,
   title: 'Disk by pod',
-  description: `Ephemeral storage of the largest pods. ${needsExporter}`,
+  description: `The most ephemeral storage that the largest pods used in each step. ${needsExporter}`,
   noValue: 'Needs ephemeral_storage_pod_usage',
   ...bytes,
-  leading: { legend: podName, expr: diskUsage },
-}).interval('1m');
+  leading: { legend: podName, expr: highestBy(podKey, metrics.nodeDiskPodUsage, onNode) },
+}).interval(minStep);
 
 const order = table({
   title: 'Order for memory',
@@ -226,8 +243,6 @@ const order = table({
   },
 });
 
-const watched = `last_over_time(${atEnd(`${select(metrics.nodeComplete.name, onNode)}[1h]`)})`;
-
 export const node = layOut({
   board: 'node',
   description: 'What is this node short of, what uses it, and which pods does the kubelet evict first?',
@@ -242,10 +257,10 @@ export const node = layOut({
   annotations: [
     marks({
       name: 'Evictions',
-      expr: `${countedEvictions('node=~"$node|"')} and on (${nodeKey}) ${watched}`,
+      expr: evictions,
       text: '{{eviction_signal}}',
     }),
   ],
-  answer: [...verdict, step, largest, queue, ...trends],
+  answer: [...verdict, evicted, step, largest, queue, ...trends],
   details: { Details: [order, diskTrend, ...endTables(onNode)] },
 });

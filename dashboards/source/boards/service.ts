@@ -177,7 +177,7 @@ const work = [
     description: 'Samples per second that Prometheus reads for the five largest queries: the load on it.',
     noValue: 'The backend does not report samples; only Prometheus does',
     ...half,
-    unit: 'cps',
+    unit: 'si:/s',
     leading: {
       legend: '{{query}}',
       expr: sumBy(

@@ -23,7 +23,7 @@ import {
 } from '../fit-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
 import { choice, layOut, markedPanelId, marks, variables } from '../layout.ts';
-import { colors, groups, killColor, ratioNames, statuses } from '../look.ts';
+import { colors, groups, killColor, mappings, ratioNames, statuses, zeroIsNone } from '../look.ts';
 import { fixedColor, hoursOfWeek, legendLine, minStep, theWindow, timeSeries, week } from '../panels.ts';
 import { fewNames, namePatterns, otherNames, podPeaks, podsIn } from '../pod-names.ts';
 import {
@@ -139,7 +139,7 @@ const step = tileRow({
   description:
     'Its status in `evictrank review`. FOLDER is the folder in Git that deploys it, such as the overlay of this cluster. If it is in danger, the command that helps now comes first. Of several clusters, the tiles show the one with the highest peak.',
   noValue: 'No plan yet',
-  width: 17,
+  width: 15,
   values: [
     {
       expr: afterCluster(
@@ -162,9 +162,9 @@ const request = workloadValue(metrics.workloadMemoryRequest, chosen);
 const amounts = statRow({
   title: 'Request per pod',
   description:
-    "Today's memory request, and the new one. Both are the pod's total, including sidecars. Open in evictrank has the amount for the manifest. A limit can hold the new one below what the workload needs.",
+    "Today's memory request, and the new one. Both are the pod's total, including sidecars. Open in evictrank has the amount for the manifest. A limit can hold the new one below what the workload needs. A lower one covers all usage of the days that were read. With fewer than 35, a monthly peak may be missing.",
   noValue: 'Unknown',
-  width: 7,
+  width: 9,
   // The amount is exact, so that it can be compared with a manifest.
   unit: 'suffix:Mi',
   decimals: 0,
@@ -177,8 +177,19 @@ const amounts = statRow({
       name: '{{cluster}} New request',
       expr: inShownCluster(`(${newRequest(chosen)}) / ${mebibyte}`),
     },
+    {
+      name: '{{cluster}} It covers',
+      expr: inShownCluster(
+        `${workloadValue(metrics.workloadCoveredDays, chosen)} and (${newRequest(chosen)}) < ${request}`,
+      ),
+    },
   ],
-}).text(textSizes(15, 24));
+})
+  .text(textSizes(15, 24))
+  .overrideByQuery('C', [
+    { id: 'unit', value: 'suffix:days' },
+    { id: 'mappings', value: mappings({ 1: { text: '1 day' } }) },
+  ]);
 
 const ofItsPods = (vector: string): string => `${vector} and on (${podKey}) ${everyPod(chosen)}`;
 const rank = select(metrics.podEvictionRiskRank.name, 'basis="now"', itsPods);
@@ -211,7 +222,8 @@ const facts = [
     description: 'Now. The kubelet evicts them before any pod that is within its request.',
     noValue: 'Unknown',
     width: 6,
-    expr: `count(${maxBy(podKey, ofItsPods(groupOf(`${inNamespace},group="exceeds_request"`)))}) or 0 * count(${groupOf(itsPods)})`,
+    expr: `count(${maxBy(podKey, ofItsPods(groupOf(`${inNamespace},group="exceeds_request"`)))}) or 0 * count(${groupOf(itsPods)} or ${select(metrics.workloadEarliestRank.name, chosen, 'group="no_pods"')})`,
+    shown: zeroIsNone,
     level: 'anyIsOver',
   }),
   stat({
@@ -295,7 +307,6 @@ const ranks = timeSeries({
   .interval(minStep)
   .lineInterpolation(LineInterpolation.StepAfter)
   .showPoints(VisibilityMode.Always)
-  .pointSize(4)
   .legend(legendLine());
 
 const seenIn = (group: string): string =>

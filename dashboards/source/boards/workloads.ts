@@ -4,12 +4,12 @@ import { podNameKey, workloadKey } from '../../../src/show/alerts/promql.ts';
 import { metrics } from '../../../src/show/service/metrics/catalogue.ts';
 import { dataAge } from '../age-panel.ts';
 import { evictingNodes } from '../danger-panels.ts';
-import { orZero, peakOverRequest, ratioAlerts } from '../fit-queries.ts';
+import { orZero, patchChange, peakOverRequest, ratioAlerts } from '../fit-queries.ts';
 import { hiddenList } from '../hidden-lists.ts';
 import { layOut, variables } from '../layout.ts';
 import { links } from '../links.ts';
 import { colors, counted, mappings, zeroIsNone } from '../look.ts';
-import { fixedColor, hoursOfWeek, timeSeries, week } from '../panels.ts';
+import { fixedColor, hoursOfWeek, minStep, timeSeries, week } from '../panels.ts';
 import { ofPickedAlerts, ofPickedWorkloads, ofTeams } from '../pickers.ts';
 import {
   cgroupPeaks,
@@ -23,13 +23,13 @@ import {
 } from '../pod-names.ts';
 import { overRequestGraph, podCharts, podsOverRequest } from '../pod-panels.ts';
 import { podTable, unrankedTable } from '../pod-tables.ts';
-import { atEnd, inNamespaces, notStatic, ofChosenWorkloads, workloadValue } from '../queries.ts';
+import { atEnd, highestBy, inNamespaces, labeled, notStatic, ofChosenWorkloads } from '../queries.ts';
 import { stat, statRow, textSizes } from '../stats.ts';
 import { statusHistory } from '../status-history.ts';
 import { changeTable, workloadTable } from '../workload-tables.ts';
 
 const listed = `${ofChosenWorkloads},${notStatic}`;
-const change = `(${workloadValue(metrics.workloadSharedChange)} or ${workloadValue(metrics.workloadPlanChange)})`;
+const change = patchChange(ofChosenWorkloads);
 const bytes = { unit: 'bytes' } as const;
 
 const alerts = maxBy(workloadKey, select('ALERTS', `alertname=~"${ratioAlerts}"`, ofChosenWorkloads));
@@ -120,11 +120,13 @@ const history = statusHistory({
   ],
 });
 
-const sumOf = (metric: { readonly name: string }): string => `sum(${ofTeams(workloadValue(metric))})`;
+const sumOf = (metric: { readonly name: string }): string =>
+  `sum(${ofTeams(highestBy(workloadKey, metric, ofChosenWorkloads))})`;
 
 const sums = timeSeries({
   title: 'Requests and usage, in all classes and groups',
-  description: 'Sums over all pods of the workloads that the pickers choose, since evictrank was installed.',
+  description:
+    "The sum of each chosen workload's highest amount in each step, since evictrank was installed.",
   noValue: 'The graph begins up to an hour after the install. Choose a shorter time range',
   width: 24,
   height: 8,
@@ -133,15 +135,26 @@ const sums = timeSeries({
   colorsByEnding: { Requests: colors.other, Usage: colors.within },
 })
   .maxDataPoints(hoursOfWeek)
-  .showPoints(VisibilityMode.Always)
-  .pointSize(4);
+  .interval(minStep)
+  .showPoints(VisibilityMode.Always);
+
+/** The web UI filters by one name, so a picker with "All" or several values is left out. */
+const pageFilters = hiddenList(
+  'page_filters',
+  `label_join(${['cluster', 'team', 'namespace'].reduce(
+    (inner, name) =>
+      `label_replace(${labeled(inner, name, `$${name}`)}, "${name}", "${name}=$1", "${name}", "([a-zA-Z0-9_-]+)|.*")`,
+    'vector(1)',
+  )}, "text", "&", "cluster", "team", "namespace")`,
+  'text',
+);
 
 export const workloads = layOut({
   board: 'workloads',
   description: 'Do requests fit the week?',
   from: `now-${week}`,
   refresh: '15m',
-  pagePath: 'workloads',
+  pagePath: `workloads?\${${'page_filters:pipe'}}`,
   variables: [
     variables.cluster,
     variables.team,
@@ -150,6 +163,7 @@ export const workloads = layOut({
     variables.qosClass,
     variables.group,
     ...worstVariables,
+    pageFilters,
   ],
   answer: [...tiles, workloadTable, podTable, changeTable, ...podCharts],
   details: {

@@ -33,7 +33,10 @@ const joinClauses = (clauses: readonly string[]): string =>
     .map((clause, i) => (i > 0 && i === clauses.length - 1 ? `and ${clause}` : clause))
     .join(clauses.length > 2 ? '; ' : ', ');
 
+export const supplies = ['short', 'unknown', 'enough'] as const;
+
 export interface SummaryParts {
+  readonly supply: (typeof supplies)[number];
   readonly verdict: string;
   /** How many nodes can be removed, or why that is unknown. */
   readonly removal: readonly string[];
@@ -76,8 +79,10 @@ export function summaryParts(
   const unexplained = waitingText(waitingPods, 'unknown');
   const waiting = unexplained ? ` ${unexplained}, and kubectl describe pod says why.` : '';
   const lacksKills = isUnchecked(unchecked, 'oom_kills', cluster.cluster);
+  const [supply, verdict] = judgeSupply(cluster, short, joinClauses(signs), lacksKills);
   return {
-    verdict: verdictText(cluster, short, joinClauses(signs), lacksKills) + evicted + start + waiting,
+    supply,
+    verdict: verdict + evicted + start + waiting,
     removal: sentences(...removalLines(cluster, offerText(cluster, short.length > 0, priceText))),
     problems: problems.length > 0 ? problems.join(' ') : undefined,
   };
@@ -115,30 +120,32 @@ function needsMoreNodes(pool: PoolCapacity, filledByPods: readonly FullNode[]): 
   return isNearlyUsedUp(pool) || lacksRoom || pool.nodeNames?.every((name) => full.has(name)) === true;
 }
 
-function verdictText(
+function judgeSupply(
   cluster: ClusterCapacity,
   short: readonly PoolCapacity[],
   signs: string,
   lacksKills: boolean,
-): string {
+): readonly [SummaryParts['supply'], string] {
   const { pools, peakAccuracy, sinceMs, waitingPods, historyFailure, nodesWithUnknownPods } = cluster;
   const used = usedText(cluster);
   const figures = used && `${used}, and requested ${wholePercent(cluster.peakRequestedRatio ?? 0)}.`;
   const shortage = `Memory is short${short.length > 0 ? ` in ${namesOf(short)}` : ''}`;
-  if (signs)
-    return sentences(`${shortage}: ${signs}.`, figures ? `Overall, ${figures}` : historyFailure).join(' ');
-  if (figures === undefined && historyFailure)
-    return `Whether there is enough memory is unknown. ${historyFailure}`;
-  if (figures === undefined)
-    return 'Whether there is enough memory is unknown, because evictrank has no history of the nodes.';
-  if (short.length > 0) return `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`;
-  if (nodesWithUnknownPods)
-    return `Whether there is enough memory is unknown, because Prometheus seems to lack pods of ${count(nodesWithUnknownPods, 'node')}. As far as is known, ${figures}`;
+  const unknown = 'Whether there is enough memory is unknown';
+  const overall = figures ? `Overall, ${figures}` : historyFailure;
+  if (signs) return ['short', sentences(`${shortage}: ${signs}.`, overall).join(' ')];
+  if (figures === undefined && historyFailure) return ['unknown', `${unknown}. ${historyFailure}`];
+  if (figures === undefined) return ['unknown', `${unknown}, because evictrank has no history of the nodes.`];
+  if (short.length > 0)
+    return ['short', `${shortage}${pools.length > 1 ? '. In the whole cluster,' : ':'} ${figures}`];
+  if (nodesWithUnknownPods) {
+    const cause = `Prometheus seems to lack pods of ${count(nodesWithUnknownPods, 'node')}`;
+    return ['unknown', `${unknown}, because ${cause}. As far as is known, ${figures}`];
+  }
   const isPartial = peakAccuracy === 'at_least' || sinceMs !== undefined || waitingPods === undefined;
   const scope = waitingPods?.some(({ lacks }) => lacks === 'unknown') ? ' for the pods that run' : '';
   const verdict = `Enough memory${scope}${isPartial ? ' as far as is known' : ''}`;
   // A kill may be the only trace of a node that ran out between two scrapes. The caveat takes the room of the requests.
-  return lacksKills ? `${verdict} (OOM kills unknown): ${used}.` : `${verdict}: ${figures}`;
+  return ['enough', lacksKills ? `${verdict} (OOM kills unknown): ${used}.` : `${verdict}: ${figures}`];
 }
 
 /** Describes the cluster's peak usage. The table shows it for each pool, next to the peak of its requests. */

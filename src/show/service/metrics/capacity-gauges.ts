@@ -1,5 +1,6 @@
 /** The few sums that the Capacity dashboard reads. */
 
+import { sentences } from '../../../base/foundation/words.ts';
 import { joinKey } from '../../../rank/cluster/names/keys.ts';
 import {
   type ClusterCapacity,
@@ -11,16 +12,25 @@ import { freedByPatch } from '../../../rank/cluster/workloads/plan-row.ts';
 import { teamOf } from '../../../rank/cluster/workloads/teams.ts';
 import type { Snapshot } from '../../../rank/ranking/snapshot.ts';
 import { isRunOfFamily } from '../../../rank/ranking/workload-size.ts';
+import { type SummaryParts, summaryParts, supplies } from '../../answers/pools/pool-summary.ts';
 import { rowIn } from '../../answers/workloads/plan.ts';
 import { type Gauge, gaugesOf, shortened } from './gauge.ts';
 
-const cluster = gaugesOf<ClusterCapacity>();
+interface SummarizedCapacity extends ClusterCapacity {
+  readonly summary: SummaryParts;
+}
+
+export function summarizedCapacity({ capacity = [], ...snapshot }: Snapshot): readonly SummarizedCapacity[] {
+  return capacity.map((one) => ({ ...one, summary: summaryParts(one, snapshot.windowSeconds, snapshot) }));
+}
+
+const cluster = gaugesOf<SummarizedCapacity>();
 
 function ofPools(
   name: string,
   help: string,
   amountOf: (pool: PoolCapacity) => number | undefined,
-): Gauge<ClusterCapacity> {
+): Gauge<SummarizedCapacity> {
   return cluster({
     name,
     help,
@@ -39,6 +49,13 @@ function removalOf(
 }
 
 export const capacityGauges = {
+  capacityVerdict: cluster({
+    name: 'evictrank_capacity_verdict',
+    labels: ['text'],
+    help: "1 = memory is short, 2 = unknown, 3 = enough. The label has the review's sentences about that, whose wording can change.",
+    samples: ({ summary: { supply, verdict, problems } }, add) =>
+      add(supplies.indexOf(supply) + 1, sentences(verdict, problems).join(' ')),
+  }),
   spareNodes: cluster({
     name: 'evictrank_spare_nodes',
     help: 'Nodes that the cluster can lose at once, the fullest first, before a pod is evicted or fits on no node. Pods with a negative priority are ignored. At most 10, and never more than in its tightest fixed pool. Node selectors and affinity are not checked. Absent if all nodes are added on demand.',

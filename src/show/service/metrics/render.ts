@@ -24,7 +24,7 @@ import {
   progressGauges,
   waitGauges,
 } from './alert-gauges.ts';
-import { capacityGauges, namespaceFits, namespaceGauges } from './capacity-gauges.ts';
+import { capacityGauges, namespaceFits, namespaceGauges, summarizedCapacity } from './capacity-gauges.ts';
 import { totalGauges } from './cluster-gauges.ts';
 import { compactClusterGauges, compactNodeGauges, compactPodParts, type PodPart } from './compact-gauges.ts';
 import { containerGauges } from './container-gauges.ts';
@@ -174,7 +174,7 @@ export function* renderSnapshot(
     [...Map.groupBy(nodes, ({ node }) => node.cluster ?? '').values()],
     ([first]) => within(first?.node.cluster),
   );
-  yield* render(capacityGauges, snapshot.capacity ?? [], labelsOfCluster);
+  yield* render(capacityGauges, summarizedCapacity(snapshot), labelsOfCluster);
   yield* render(namespaceGauges, namespaceFits(snapshot), ({ cluster, namespace }) =>
     within(cluster, { namespace }),
   );

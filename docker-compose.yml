@@ -7,7 +7,7 @@ x-service: &service
   build:
     context: .
     target: evictrank
-  image: evictrank:0.19.0
+  image: evictrank:0.20.0
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
@@ -28,7 +28,7 @@ x-demo: &demo
   build:
     context: .
     target: demo
-  image: evictrank-demo:0.19.0
+  image: evictrank-demo:0.20.0
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
@@ -76,7 +76,7 @@ services:
   live-writer:
     <<: *demo
     # Two builds that export the same tag at once can fail.
-    image: evictrank-live-writer:0.19.0
+    image: evictrank-live-writer:0.20.0
     command: ["--url=http://prometheus:9090", --follow]
     restart: unless-stopped
     depends_on:
@@ -102,7 +102,7 @@ services:
   # Ends once Prometheus has scraped evictrank's ratios, plan and pools.
   first-data:
     <<: *demo
-    image: evictrank-first-data:0.19.0
+    image: evictrank-first-data:0.20.0
     command: ["--url=http://prometheus:9090", --wait]
     depends_on:
       evictrank:

@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: evictrank
     app.kubernetes.io/instance: evictrank
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -27,7 +27,7 @@ metadata:
   labels:
     app.kubernetes.io/name: evictrank
     app.kubernetes.io/instance: evictrank
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 data:
   evictrank.yaml: |
     prometheus.url: "http://prometheus.monitoring:9090"
@@ -46,7 +46,7 @@ metadata:
   labels:
     app.kubernetes.io/name: evictrank
     app.kubernetes.io/instance: evictrank
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 rules:
   - apiGroups:
       - scheduling.k8s.io
@@ -62,7 +62,7 @@ metadata:
   labels:
     app.kubernetes.io/name: evictrank
     app.kubernetes.io/instance: evictrank
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -80,7 +80,7 @@ metadata:
   labels:
     app.kubernetes.io/name: evictrank
     app.kubernetes.io/instance: evictrank
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 spec:
   type: ClusterIP
   selector:
@@ -99,7 +99,7 @@ metadata:
   labels:
     app.kubernetes.io/name: evictrank
     app.kubernetes.io/instance: evictrank
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 spec:
   replicas: 1
   strategy:
@@ -116,7 +116,7 @@ spec:
       labels:
         app.kubernetes.io/name: evictrank
         app.kubernetes.io/instance: evictrank
-        app.kubernetes.io/version: 0.19.0
+        app.kubernetes.io/version: 0.20.0
     spec:
       serviceAccountName: evictrank
       automountServiceAccountToken: true
@@ -128,7 +128,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: evictrank
-          image: ghcr.io/OWNER/evictrank:0.19.0
+          image: ghcr.io/OWNER/evictrank:0.20.0
           imagePullPolicy: IfNotPresent
           args:
             - serve

@@ -3,8 +3,8 @@ name: evictrank
 description: Which pods the kubelet would evict first on every Kubernetes node, how close each one is, why, and what to change
 type: application
 # Both are the version in package.json.
-version: 0.19.0
-appVersion: "0.19.0"
+version: 0.20.0
+appVersion: "0.20.0"
 kubeVersion: ">=1.25.0-0"
 home: https://github.com/OWNER/evictrank
 sources:

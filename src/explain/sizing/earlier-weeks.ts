@@ -109,7 +109,11 @@ const closeRatio = 1.25;
 /** A small container may differ by this much more. */
 const closeBytes = 16 * mebibyte;
 
-const highBytesOver = (hours: readonly number[]): number => closeRatio * highest(hours) + closeBytes;
+/** Usage that rises slowly begins on days that don't stand out yet. Left out of the question, they would keep most of its saving. */
+const flankRatio = 1.1;
+
+const highBytesOver = (hours: readonly number[], ratio = closeRatio): number =>
+  ratio * highest(hours) + closeBytes;
 
 /** Also returns the days that stand out from the window, and the peaks of all others, so that an owner can skip them with one answer. */
 export function earlierPeaksOf(
@@ -132,6 +136,8 @@ export function earlierPeaksOf(
     ...[...(hasContainers ? containerHours() : [])].flatMap(([name, own]) => daysAbove(own, limitOf(name))),
     ...killsIn(search).map(({ hour }) => dayOf(hour)),
   ]);
+  const flanks = new Set(daysAbove(hours, highBytesOver(window.hours, flankRatio)));
+  for (const day of days) for (const near of [day - 1, day + 1]) if (flanks.has(near)) days.add(near);
   const highDays = [...days].sort((a, b) => a - b);
   const ranges = highDays.map((day) => ({ first: 24 * day + 1, last: 24 * (day + 1) }));
   const other = findEarlierPeaks({ ...search, covered: withoutHours(covered, ranges) });

@@ -5,7 +5,7 @@ import { peakText } from '../../base/foundation/peak.ts';
 import { hourMs } from '../../base/foundation/time.ts';
 import { count, enumerate } from '../../base/foundation/words.ts';
 import type { LookBack, SizingFacts } from '../../rank/cluster/workloads/workload-figures.ts';
-import { dailyPeaksOf } from './day-row.ts';
+import { countGaps, dailyPeaksOf } from './day-row.ts';
 import type { ExceptedFacts } from './gate.ts';
 import { type Recommendation, recommendRequest } from './recommendation.ts';
 
@@ -56,7 +56,8 @@ export function coveredDays({ lookBack, hourly }: Looked): number {
 }
 
 export function coveredDaysText(facts: Looked): string {
-  return `${count(coveredDays(facts), 'day')}${facts.exception?.skippedDays ? ' without the skipped ones' : ''}`;
+  const hasGaps = countGaps(facts.lookBack?.row) > 0;
+  return `${count(coveredDays(facts), 'day')}${hasGaps ? ' with data' : ''}${facts.exception?.skippedDays ? ' without the skipped ones' : ''}`;
 }
 
 /** A month and a weekend can lie between two month ends. */

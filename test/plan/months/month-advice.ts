@@ -97,7 +97,7 @@ function slotPeaksOf(story: Story, releases: readonly Release[], first: number, 
   return Array.from(slots, ([slot, bytes]) => ({ cluster: undefined, container: '', slot, bytes }));
 }
 
-async function summaryAt(
+export async function summaryAt(
   story: Story,
   patches: ReadonlyMap<number, number>,
   now: number,

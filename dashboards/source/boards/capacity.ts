@@ -66,7 +66,7 @@ const verdict = table({
   description:
     'The verdict of `evictrank review` on all pools of each cluster, in the window of 7 days by default.',
   width: 24,
-  height: 3,
+  height: 4,
   hasSentences: true,
   sortBy: 'Level',
   columns: {
@@ -277,7 +277,7 @@ const savings = table({
     'What lower requests would free in the chosen clusters, by what is in their way. What the patches free is ready, as in `kubectl evictrank review`, whose commands and flags the steps name.',
   noValue: 'No request can be lowered, the plan is not ready',
   width: 24,
-  height: 8,
+  height: 6,
   sortBy: 'Memory',
   descending: true,
   columns: {

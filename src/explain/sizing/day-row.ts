@@ -9,6 +9,25 @@ import type { ExceptedFacts } from './gate.ts';
 /** Days are in UTC, and counted from 1970. */
 export const dayOf = (hour: number): number => Math.floor((hour - 1) / 24);
 
+const flankRatio = 1.1;
+
+/**
+ * Adds the adjacent days that are clearly above the usual peak, and sorts the days. Usage that rises slowly begins on a day that
+ * doesn't stand out yet. If a question left that day out, its answer would change little.
+ */
+export function withFlanks(
+  days: readonly number[],
+  { hours, firstHour }: { readonly hours: readonly number[]; readonly firstHour: number },
+  usualBytes: number,
+): number[] {
+  const flanks = new Set(
+    hours.flatMap((bytes, i) => (bytes > flankRatio * usualBytes ? dayOf(firstHour + i) : [])),
+  );
+  const all = new Set(days);
+  for (const day of all) for (const near of [day - 1, day + 1]) if (flanks.has(near)) all.add(near);
+  return [...all].sort((a, b) => a - b);
+}
+
 const unread = -1;
 
 /** @param hours the peak of each hour of the past's period, including skipped days. */

@@ -13,7 +13,7 @@ import {
 } from '../../rank/ledger/todays-containers.ts';
 import { limitAtKill, type Past, withoutHours } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
-import { dayOf } from './day-row.ts';
+import { dayOf, withFlanks } from './day-row.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import { countRunDays } from './hourly-peaks.ts';
 
@@ -109,11 +109,7 @@ const closeRatio = 1.25;
 /** A small container may differ by this much more. */
 const closeBytes = 16 * mebibyte;
 
-/** Usage that rises slowly begins on days that don't stand out yet. Left out of the question, they would keep most of its saving. */
-const flankRatio = 1.1;
-
-const highBytesOver = (hours: readonly number[], ratio = closeRatio): number =>
-  ratio * highest(hours) + closeBytes;
+const highBytesOver = (hours: readonly number[]): number => closeRatio * highest(hours) + closeBytes;
 
 /** Also returns the days that stand out from the window, and the peaks of all others, so that an owner can skip them with one answer. */
 export function earlierPeaksOf(
@@ -131,14 +127,12 @@ export function earlierPeaksOf(
   const { ofTemplates, hours, containerHours } = todaysNeeds(covered, period);
   const daysAbove = (all: readonly number[], limitBytes: number): number[] =>
     all.flatMap((bytes, i) => (bytes > limitBytes ? dayOf(period.first + i) : []));
-  const days = new Set([
+  const days = [
     ...daysAbove(hours, podBytes),
     ...[...(hasContainers ? containerHours() : [])].flatMap(([name, own]) => daysAbove(own, limitOf(name))),
     ...killsIn(search).map(({ hour }) => dayOf(hour)),
-  ]);
-  const flanks = new Set(daysAbove(hours, highBytesOver(window.hours, flankRatio)));
-  for (const day of days) for (const near of [day - 1, day + 1]) if (flanks.has(near)) days.add(near);
-  const highDays = [...days].sort((a, b) => a - b);
+  ];
+  const highDays = withFlanks(days, { hours, firstHour: period.first }, highest(window.hours));
   const ranges = highDays.map((day) => ({ first: 24 * day + 1, last: 24 * (day + 1) }));
   const other = findEarlierPeaks({ ...search, covered: withoutHours(covered, ranges) });
   const lives = covered.map(({ template }, i): Life => {

@@ -592,7 +592,7 @@ describe('on a real Prometheus with the demo cluster', () => {
     expect(Object.values(tile)).toEqual(['None known']);
   });
 
-  test("Capacity says for each pool what happens if a node fails", async () => {
+  test('Capacity says for each pool what happens if a node fails', async () => {
     const texts = Object.entries({ tight: 0, roomy: 2 }).flatMap(([pool, spare]) => [
       `${metrics.poolBusiestSpareNodes.name}{pool="${pool}"} ${spare}`,
       `${metrics.poolSpareInfo.name}{pool="${pool}",limit="cpu"} 1`,

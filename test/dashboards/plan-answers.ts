@@ -92,7 +92,9 @@ export function planAnswers(storeOf: () => Store): void {
     );
     const rows = await rowsAt(storeOf(), { file: 'capacity.json', title: 'Questions for owners, all pools' });
     expect(asked.length).toBeGreaterThan(1);
-    expect(rows.map(({ Workload, Question }) => `${Workload}: ${Question}`).sort()).toEqual(asked.sort());
+    expect(rows.map(({ Workload, Question }) => `${Workload}: ${Question}`).sort(compareText)).toEqual(
+      asked.sort(compareText),
+    );
     const tile = await valuesAt(storeOf(), { file: 'capacity.json', title: 'Open decisions' });
     expect(Object.values(tile)).toEqual([String(asked.length)]);
   });

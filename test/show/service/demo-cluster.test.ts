@@ -112,6 +112,7 @@ describe('the service on the demo cluster', () => {
       // There is only one cluster.
       metrics.workloadSharedChange.name,
       metrics.workloadEarlierPeak.name,
+      metrics.workloadCoveredDays.name,
       // No request was raised, and no workload that is never evicted is over its request.
       metrics.workloadAdjustedPeakRatio.name,
       metrics.workloadLeakKills.name,

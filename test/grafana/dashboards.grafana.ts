@@ -142,6 +142,8 @@ describe('the demo', () => {
     expect(await tab.rowsOf('First in line on each node')).not.toEqual([]);
   });
 
+  /** The demo's past has a sample every four minutes, and tables leave out seconds. */
+  const datedWithinMinutes = 5;
   const timeOf = (atMs: number): string => new Date(atMs).toISOString().slice(11, 16);
   const minutesApart = (cell: string, atMs: number): number =>
     Math.abs(Date.parse(`${cell.replace(',', ` ${new Date(atMs).getUTCFullYear()}`)} UTC`) - atMs) / 60_000;
@@ -158,10 +160,11 @@ describe('the demo', () => {
       await tab.showAll(laptop.width);
       const evictedMs = nodes.flatMap(({ evictedMs }) => evictedMs).filter(isSure);
       const evicted = await tab.allRowsOf('Evicted pods');
+      expect(evicted.length).toBeGreaterThanOrEqual(evictedMs.length);
       for (const atMs of evictedMs)
         expect
           .soft(
-            evicted.some(({ Ended = '' }) => minutesApart(Ended, atMs) <= 2),
+            evicted.some(({ Ended = '' }) => minutesApart(Ended, atMs) <= datedWithinMinutes),
             timeOf(atMs),
           )
           .toBe(true);
@@ -173,7 +176,9 @@ describe('the demo', () => {
         const lastMs = Math.max(...kills.map(({ atMs }) => atMs).filter((atMs) => atMs <= toMs));
         if (!isSure(lastMs)) continue;
         const { Ended = '' } = killed.find(({ Pod }) => Pod === name) ?? {};
-        expect.soft(minutesApart(Ended, lastMs), `${name} at ${timeOf(lastMs)}`).toBeLessThanOrEqual(2);
+        expect
+          .soft(minutesApart(Ended, lastMs), `${name} at ${timeOf(lastMs)}`)
+          .toBeLessThanOrEqual(datedWithinMinutes);
       }
       expect(killed).not.toEqual([]);
     },
@@ -303,6 +308,7 @@ describe('the demo', () => {
         pool: 'general',
         range: week,
       });
+      await tab.showAll(laptop.width);
       expect(await follow(nameIn(/by namespace/, 'analytics'))).toMatchObject({
         board: 'workloads',
         namespace: 'analytics',

@@ -12,9 +12,9 @@ const pictures = {
   'pod-table': ['workloads?', 975],
   workloads: ['workloads?', 1620],
   cluster: ['cluster?', 822],
-  capacity: ['capacity?', 745],
+  capacity: ['capacity?', 1125],
   workload: ['workload?var-namespace=media&var-workload=transcoder', 938],
-  node: [`node?var-node=${diskNode}`, 938],
+  node: [`node?var-node=${diskNode}`, 976],
   'evictrank-itself': ['itself?', 780],
 };
 

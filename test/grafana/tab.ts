@@ -37,6 +37,8 @@ export async function openTab(browser: Browser, grafanaUrl: string, nowSeconds?:
     reducedMotion: 'reduce',
   });
   page.setDefaultTimeout(60_000);
+  // Otherwise, Grafana's library FingerprintJS calls its maker on one page in a thousand.
+  await page.addInitScript('window.__fpjs_d_m = true');
   const errors: string[] = [];
   const pending = new Set<unknown>();
   let changedMs = 0;

@@ -54,6 +54,8 @@
 - evictrank_workload_saving_bytes
 - evictrank_workload_shared_change_bytes
 - evictrank_workload_earlier_peak_bytes
+- evictrank_workload_covered_days
+- evictrank_workload_decision_bytes
 - evictrank_workload_adjusted_peak_ratio
 - evictrank_workload_leak_oom_kills
 - evictrank_workload_excess_priority

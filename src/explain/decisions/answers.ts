@@ -19,7 +19,7 @@ export function requesting(bytes: number, facts: DecisionFacts, more = ''): Amou
     changeBytes === 0
       ? ''
       : `, which ${changeBytes < 0 ? 'frees' : 'adds'} ${readableBytes(Math.abs(changeBytes))}`;
-  const kept = bytes === 0 ? 'Leave it without a request' : `Keep ${amount}`;
+  const kept = bytes === 0 ? 'Add no request' : `Keep ${amount}`;
   const step =
     bytes === todayBytes ? kept : `${bytes < todayBytes ? 'Lower it to' : 'Request'} ${amount}${effect}`;
   return { step: `${step}${more}.`, requestBytes: bytes, changeBytes };

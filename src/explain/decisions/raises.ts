@@ -49,18 +49,21 @@ export function aboutEarlierRevisions(
   context: DecisionContext,
 ): Asked {
   const isKilled = wasKilled(facts) && !facts.areKillsFixed;
-  const end = `${isRolledBack ? 'rollback' : 'rollout'} of ${dayText(dayOf(lastHour))}`;
+  const [end, endDay] = [isRolledBack ? 'rollback' : 'rollout', dayText(dayOf(lastHour))];
   return {
     kind: 'earlier_revisions',
     question: comesBackQuestion(days),
     facts: [
-      `Before its ${end}, it peaked at ${formatAmount(raise.peakBytes)}${isKilled ? ', and was OOM-killed' : ''}.`,
+      `Before its ${end} of ${endDay}, it peaked at ${formatAmount(raise.peakBytes)}${isKilled ? ', and was OOM-killed' : ''}.`,
       `Since then, it has peaked at ${formatAmount(laterPeakBytes)}${isKilled ? ', without a kill' : ''}.`,
     ],
     yes: agreeing(raise, 'If a release has fixed it, that memory stays unused.', facts, context),
     no: {
       ...requesting(requestBytes, facts),
-      risk: isKilled ? 'If the peak does return, it is killed again.' : `${evictedEarly} ${mayBeCut}`,
+      risk: sentences(
+        isKilled ? 'If the peak does return, it is killed again.' : `${evictedEarly} ${mayBeCut}`,
+        days.includes(dayOf(lastHour)) && `The entry also skips what it used on ${endDay} after the ${end}.`,
+      ).join(' '),
       copy: exception({ skip: days }, facts, context),
     },
   };
@@ -94,7 +97,7 @@ export function aboutLargeRaise(raise: LargeRaise, facts: DecisionFacts, context
       ...requesting(
         isCapped ? capBytes : requestBytes,
         facts,
-        ', and set a limit against a leak or a runaway',
+        `, and set a limit against a leak or a runaway${isCapped || requestBytes > 0 ? '' : '. That limit also becomes its request'}`,
       ),
       risk: `Only a limit keeps it from filling its node.${isCapped ? '' : ` ${alertsEnd}`}`,
       copy: exception(isCapped ? { capBytes } : { isIgnored: true }, facts, context),

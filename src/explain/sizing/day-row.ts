@@ -2,6 +2,7 @@
 
 import { dayMs, formatDate } from '../../base/foundation/time.ts';
 import type { DayRow, LookBack } from '../../rank/cluster/workloads/workload-figures.ts';
+import { highest } from '../../rank/ledger/hour-rows.ts';
 import type { Past } from './counted-hours.ts';
 import { skippedHours } from './exceptions.ts';
 import type { ExceptedFacts } from './gate.ts';
@@ -9,22 +10,24 @@ import type { ExceptedFacts } from './gate.ts';
 /** Days are in UTC, and counted from 1970. */
 export const dayOf = (hour: number): number => Math.floor((hour - 1) / 24);
 
-const flankRatio = 1.1;
+/** The peaks of ordinary days differ by less than a tenth. */
+export const isAboveUsual = (bytes: number, usualBytes: number): boolean => bytes > 1.1 * usualBytes;
 
 /**
- * Adds the adjacent days that are clearly above the usual peak, and sorts the days. Usage that rises slowly begins on a day that
- * doesn't stand out yet. If a question left that day out, its answer would change little.
+ * Adds the days on which usage rose towards a peak, and sorts the days. A slow rise begins on a day that doesn't stand out yet. If a
+ * question left that day out, its answer would change little.
  */
-export function withFlanks(
+export function withRise(
   days: readonly number[],
   { hours, firstHour }: { readonly hours: readonly number[]; readonly firstHour: number },
   usualBytes: number,
 ): number[] {
-  const flanks = new Set(
-    hours.flatMap((bytes, i) => (bytes > flankRatio * usualBytes ? dayOf(firstHour + i) : [])),
-  );
+  const peakOn = (day: number): number => highest(hours.filter((_, i) => dayOf(firstHour + i) === day));
   const all = new Set(days);
-  for (const day of all) for (const near of [day - 1, day + 1]) if (flanks.has(near)) all.add(near);
+  for (const day of all) {
+    const before = peakOn(day - 1);
+    if (isAboveUsual(before, usualBytes) && before < peakOn(day)) all.add(day - 1);
+  }
   return [...all].sort((a, b) => a - b);
 }
 

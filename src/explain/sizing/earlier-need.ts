@@ -7,7 +7,7 @@ import type { EarlierNeed } from '../../rank/cluster/workloads/workload-figures.
 import { higherHours, highest } from '../../rank/ledger/hour-rows.ts';
 import { countsAt, todaysNeeds } from '../../rank/ledger/todays-containers.ts';
 import type { CountedWindow } from './counted-hours.ts';
-import { dayOf, withFlanks } from './day-row.ts';
+import { dayOf, withRise } from './day-row.ts';
 import { findLeak } from './leaks.ts';
 import { maxPeakShare } from './worth-restart.ts';
 
@@ -44,7 +44,7 @@ export function findEarlierNeed(own: CountedWindow, requestBytes: number): Found
   const later = hours.slice(lastHour - period.first + 1).filter((bytes) => bytes >= 0);
   const isCalm = later.length >= (findLeak(theirs) ? calmHoursAfterLeak : calmHours);
   if (!isCalm || highest(later) > requestBytes) return undefined;
-  const days = withFlanks(needHours.map(dayOf), { hours: theirs, firstHour: period.first }, highest(later));
+  const days = withRise(needHours.map(dayOf), { hours: theirs, firstHour: period.first }, highest(later));
   const firstHour = Math.min(...needing.map(({ template }) => template.firstHour));
   return {
     days,

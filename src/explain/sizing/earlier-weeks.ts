@@ -3,7 +3,7 @@
 import { mebibyte } from '../../base/foundation/byte-units.ts';
 import { type HourRange, hourMs } from '../../base/foundation/time.ts';
 import type { EarlierPeak, LookBack, Runs } from '../../rank/cluster/workloads/workload-figures.ts';
-import { highest } from '../../rank/ledger/hour-rows.ts';
+import { highest, listHours } from '../../rank/ledger/hour-rows.ts';
 import { isService, type Template } from '../../rank/ledger/ledger.ts';
 import {
   type CountedTemplate,
@@ -13,7 +13,7 @@ import {
 } from '../../rank/ledger/todays-containers.ts';
 import { limitAtKill, type Past, withoutHours } from './counted-hours.ts';
 import { missingEvidence } from './cut-proof.ts';
-import { dayOf, withFlanks } from './day-row.ts';
+import { dayOf, isAboveUsual, withRise } from './day-row.ts';
 import { evidenceOfWork } from './evidence-of-work.ts';
 import { countRunDays } from './hourly-peaks.ts';
 
@@ -132,17 +132,21 @@ export function earlierPeaksOf(
     ...[...(hasContainers ? containerHours() : [])].flatMap(([name, own]) => daysAbove(own, limitOf(name))),
     ...killsIn(search).map(({ hour }) => dayOf(hour)),
   ];
-  const highDays = withFlanks(days, { hours, firstHour: period.first }, highest(window.hours));
+  const highDays = withRise(days, { hours, firstHour: period.first }, highest(window.hours));
+  // The window may begin on the last high day. While it has a part of the peak, it doesn't show what the other days need.
+  const windowFirst = period.last - window.hours.length + 1;
+  const otherHours = window.hours.filter((_, i) => !highDays.includes(dayOf(windowFirst + i)));
+  if (isAboveUsual(highest(window.hours), highest(otherHours))) return peaks;
   const ranges = highDays.map((day) => ({ first: 24 * day + 1, last: 24 * (day + 1) }));
   const other = findEarlierPeaks({ ...search, covered: withoutHours(covered, ranges) });
-  const lives = covered.map(({ template }, i): Life => {
-    const own = ofTemplates[i] ?? [];
-    return {
+  const lives = covered.map(
+    ({ template }, i): Life => ({
       template,
-      isHigh: highest(own) > podBytes,
-      lastHour: period.first + own.findLastIndex((bytes) => bytes >= 0),
-    };
-  });
+      isHigh: highest(ofTemplates[i] ?? []) > podBytes,
+      // A revision also ran on skipped days.
+      lastHour: period.first + listHours(template.podPeaks, period).findLastIndex((bytes) => bytes >= 0),
+    }),
+  );
   const endedWith = endOf(lives, highDays.at(-1));
   return {
     ...peaks,

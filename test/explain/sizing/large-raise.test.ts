@@ -91,7 +91,7 @@ test.each([
     'On a typical day, it peaks at 600Mi.',
   ]);
   expect(stepsOf(facts)?.[1]).toBe(
-    'Leave it without a request, and set a limit against a leak or a runaway.',
+    'Add no request, and set a limit against a leak or a runaway. That limit also becomes its request.',
   );
 });
 

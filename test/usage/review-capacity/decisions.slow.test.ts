@@ -100,3 +100,17 @@ test('an earlier peak is drawn, and after its answer the cut names it', async ()
   expect(after).toMatch(/^35 days +▃+x{2,3}▃+ +x skipped/m);
   expect(after.replace(/\s+/g, ' ')).toMatch(/It used 3400Mi on the skipped days, [\d/-]+: load test\./);
 });
+
+test('a skipped day does not move the rollout that ended a peak', async () => {
+  const entry = rowIn(review, 'earlier-peak')?.decision?.answers[1]?.copy?.text ?? '';
+  const [, lastDay] = /\/([\d-]+)\]/.exec(entry) ?? [];
+  const flag = `--review.exception={workload: shop/earlier-peak, skip: [${lastDay}], reason: load test}`;
+  const { decision } = (await reviewed('earlier-peak', [flag])) ?? {};
+  expect(decision?.facts).toEqual([expect.stringMatching(/^It used 3400Mi/)]);
+});
+
+test("an answer says so if it also skips the first hours of today's release", () => {
+  const { facts = [], answers } = rowIn(review, 'earlier-revisions')?.decision ?? {};
+  const [, day] = /^Before its rollout of (\w+ \d+),/.exec(facts[0] ?? '') ?? [];
+  expect(answers?.[1]?.risk).toContain(`The entry also skips what it used on ${day} after the rollout.`);
+});

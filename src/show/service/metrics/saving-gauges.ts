@@ -51,7 +51,7 @@ export const savingGauges = {
   }),
   workloadCoveredDays: workload({
     name: 'evictrank_workload_covered_days',
-    help: 'Days of usage that a lower request covers. Only if evictrank_workload_saving_bytes has the workload.',
+    help: 'Days of usage that a lower request covers, including any that its owner skips. Only if evictrank_workload_saving_bytes has the workload.',
     samples: ({ summary, row }, add) => savingsOf(row).length > 0 && add(coveredDays(summary)),
   }),
   workloadDecision: workload({

@@ -126,8 +126,7 @@ export function planPastRemedies(
   // If nothing shows who used up the headroom, it may have been this pod.
   const unexplained = unexplainedBytes(incident);
   const unseenBytes =
-    (wasGrowing || unexplained >= notableBytes ? unexplained : 0) +
-    (isSeen ? 0 : (nearestThreshold(node.headroom)?.bytes ?? 0));
+    (wasGrowing || unexplained >= notableBytes ? unexplained : 0) + (isSeen ? 0 : growthUntilEviction(node));
   const isUsageKnown =
     reportedBytes !== undefined ||
     unseenBytes <= 0 ||
@@ -185,6 +184,12 @@ export function planPastRemedies(
       !incident.isOver && 'The incident may have continued after that.',
     ),
   };
+}
+
+/** The kubelet checks at intervals, so usage goes on growing past the threshold: assumed by as much again, until no memory is left. */
+function growthUntilEviction({ headroom, thresholdBytes = 0 }: RankedNode): number {
+  const bytes = nearestThreshold(headroom)?.bytes ?? 0;
+  return bytes + Math.min(bytes, thresholdBytes);
 }
 
 /**

@@ -12,8 +12,8 @@ const remediesIfNeighborRequests = (request: number) =>
     podOf({ name: 'reports', requestBytes: mi(request), usageBytes: mi(5520), priority: 10 }),
   ]);
 
-function remediesOf(evictedName: string, growerName: string, pods: ReturnType<typeof podOf>[]) {
-  const memory = { capacityBytes: mi(7000), allocatableBytes: mi(6800), workingSetBytes: mi(6950) };
+function remediesOf(evictedName: string, growerName: string, pods: ReturnType<typeof podOf>[], used = 6950) {
+  const memory = { capacityBytes: mi(7000), allocatableBytes: mi(6800), workingSetBytes: mi(used) };
   const snapshot = snapshotOf([nodeOf({ ...memory, pods })], {
     settings: { threshold: { quantity: parseQuantity('100Mi') } },
   });
@@ -64,3 +64,18 @@ test('a pod that grew within its request is not blamed if a neighbor was over it
   expect(remedies.join()).not.toContain('why it grew');
   expect(remediesIfAgentUses(90).join()).not.toContain('agent');
 });
+
+test.each([
+  { headroom: 20, isNamed: true },
+  { headroom: 50, isNamed: false },
+])(
+  'a request is named only if it covers growth past the threshold, with $headroom MiB left at the last scrape',
+  ({ headroom, isNamed }) => {
+    const pods = [
+      podOf({ name: 'orders', requestBytes: mi(32), usageBytes: mi(400) }),
+      podOf({ name: 'feed', requestBytes: mi(5000), usageBytes: mi(5100) }),
+    ];
+    const remedies = remediesOf('orders', 'feed', pods, 6900 - headroom);
+    expect(remedies.join().includes('A memory request of')).toBe(isNamed);
+  },
+);

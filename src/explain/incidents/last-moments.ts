@@ -14,7 +14,7 @@ import { mayBeSamePod, type ScrapedEviction } from './pod-end.ts';
 
 export interface LastMoments {
   readonly eviction: ScrapedEviction;
-  /** All evictions of the same incident. */
+  /** All evictions of the same incident, and those of the scrape interval before it. */
   readonly evictions: readonly ScrapedEviction[];
   /** The node at the last scrape before the eviction. */
   readonly node: RankedNode;
@@ -162,6 +162,13 @@ function wasEvictedToo(pod: PodIdentity, { eviction, evictions }: LastMoments): 
   return evictions.some((one) => mayBeSamePod(one, pod) && one.afterMs < eviction.beforeMs);
 }
 
+/** Returns whether another workload's pod was evicted just before. The last scrape lacks it, but it may have kept its memory. */
+function followsAnother({ eviction, evictions }: LastMoments): boolean {
+  return evictions.some(
+    (one) => one.afterMs < eviction.afterMs && ownerKeyText(one) !== ownerKeyText(eviction),
+  );
+}
+
 /**
  * Infers growth that no sample shows. The allocatable signal proves that pods used up their memory. If all other pods were steady
  * before and after the eviction, the evicted pod must have grown.
@@ -174,6 +181,7 @@ export function inferredRise(moments: LastMoments): Rise | undefined {
   if (
     !signals.includes('allocatableMemory.available') ||
     bytes < notableBytes ||
+    followsAnother(moments) ||
     reportedUsage(eviction) !== undefined
   )
     return undefined;

@@ -97,7 +97,20 @@ export function explainEviction(
   const memory = explainNodeHour(hour, node, { isPast: true, endsWithEviction: true });
   const incident = { ...after, hours: [hour, ...after.hours] };
   const podsCreatedMs = incident.hours.flatMap((one) => one.podsCreatedMs);
-  const moments = { eviction, evictions: incident.evictions, node, samples, podsCreatedMs };
+  const justBefore = evictions.filter(
+    (one) =>
+      one.node === eviction.node &&
+      one.cluster === eviction.cluster &&
+      isForMemory(one) &&
+      one.beforeMs === eviction.afterMs,
+  );
+  const moments = {
+    eviction,
+    evictions: [...justBefore, ...incident.evictions],
+    node,
+    samples,
+    podsCreatedMs,
+  };
   const cause = isForMemory(eviction) ? findCause(memory, incident, moments) : undefined;
   const laterWhy = isForMemory(eviction)
     ? whyByLastMoments({ ...moments, node: whole }, incident, cause)

@@ -5,7 +5,7 @@ import { inferredRise } from '../../../src/explain/incidents/last-moments.ts';
 import { mi } from '../../plan/review/sample-review.ts';
 import { nodeOf, podOf, snapshotOf } from '../../rank/ranking/sample-snapshot.ts';
 
-function inferIfNeighborEvictedAfter(neighborAfterMs?: number) {
+function inferIfNeighborEvictedAfter(neighborAfterMs?: number, name = 'orders-0') {
   const [index, orders] = [
     podOf({ name: 'index', usageBytes: mi(10) }),
     podOf({ name: 'orders-0', usageBytes: mi(10) }),
@@ -30,7 +30,10 @@ function inferIfNeighborEvictedAfter(neighborAfterMs?: number) {
   const steady = [30_000, 60_000, 90_000].map((atMs) => ({ atMs, bytes: mi(10) }));
   return inferredRise({
     eviction,
-    evictions: [eviction, ...(neighborAfterMs === undefined ? [] : [evictionOf(orders, neighborAfterMs)])],
+    evictions: [
+      eviction,
+      ...(neighborAfterMs === undefined ? [] : [evictionOf(podOf({ name }), neighborAfterMs)]),
+    ],
     node,
     samples: { pods: new Map([['default/orders-0', steady]]), node: [] },
     podsCreatedMs: [],
@@ -44,4 +47,8 @@ test('the evicted pod probably grew if its neighbor stayed', () => {
 
 test('no pod is blamed if the neighbor was evicted too, and its successor has its name', () => {
   expect(inferIfNeighborEvictedAfter(60_000)).toBeUndefined();
+});
+
+test('no pod is blamed if another was evicted just before the last scrape, which no longer lists it', () => {
+  expect(inferIfNeighborEvictedAfter(30_000, 'media')).toBeUndefined();
 });

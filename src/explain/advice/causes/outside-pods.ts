@@ -36,7 +36,8 @@ function hasSeveralSamples(differences: readonly Difference[]): boolean {
 
 /**
  * Returns whether a difference really is memory outside pods. It is if the pods were calm, which means that their usage was
- * steady and none started or ended. It also is if it about equals the difference at the previous or next calm time.
+ * steady and none started or ended. It also is if it about equals the difference at the previous or next calm time, and
+ * lasted in between.
  * @param all the differences of all times, oldest first.
  */
 export function isOutsidePods(difference: Difference, all: readonly Difference[]): boolean {
@@ -48,8 +49,17 @@ export function isOutsidePods(difference: Difference, all: readonly Difference[]
   // If pods come and go all the time, compare with the lowest difference, because it includes the least memory of pods.
   if (calm.length === 0)
     return hasSeveralSamples(near) && agrees(Math.min(...near.map((other) => other.restBytes)));
-  return (
-    agrees(calm.findLast((other) => other.atMs <= atMs)?.restBytes) ||
-    agrees(calm.find((other) => other.atMs > atMs)?.restBytes)
+  return [calm.findLast((other) => other.atMs <= atMs), calm.find((other) => other.atMs > atMs)].some(
+    (other) => other !== undefined && agrees(other.restBytes) && !isFreedBetween(difference, other, all),
+  );
+}
+
+/** If less was used outside pods between two times, their equal amounts have different causes. */
+function isFreedBetween(one: Difference, other: Difference, all: readonly Difference[]): boolean {
+  const [firstMs, lastMs] = [Math.min(one.atMs, other.atMs), Math.max(one.atMs, other.atMs)];
+  const leastBytes = one.restBytes - toleranceOf(one.restBytes);
+  return all.some(
+    ({ atMs, restBytes, changeBytes }) =>
+      atMs > firstMs && atMs < lastMs && restBytes + changeBytes < leastBytes,
   );
 }

@@ -162,7 +162,7 @@ const request = workloadValue(metrics.workloadMemoryRequest, chosen);
 const amounts = statRow({
   title: 'Request per pod',
   description:
-    "Today's memory request, and the new one. Both are the pod's total, including sidecars. Open in evictrank has the amount for the manifest. A limit can hold the new one below what the workload needs. A lower one covers all usage of the days that were read. With fewer than 35, a monthly peak may be missing.",
+    "Today's memory request, and the new one. Both are the pod's total, including sidecars. Open in evictrank has the amount for the manifest. A limit can hold the new one below what the workload needs. A lower one covers all usage of the days that were read, unless its owner skips them. With fewer than 35, a monthly peak may be missing.",
   noValue: 'Unknown',
   width: 9,
   // The amount is exact, so that it can be compared with a manifest.

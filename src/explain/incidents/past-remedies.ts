@@ -186,7 +186,10 @@ export function planPastRemedies(
   };
 }
 
-/** The kubelet checks at intervals, so usage goes on growing past the threshold: assumed by as much again, until no memory is left. */
+/**
+ * Estimates how much a pod can have grown since the last scrape. The kubelet checks only at intervals, so usage can pass the threshold.
+ * That excess is assumed to equal the headroom, but it can't be more than the threshold.
+ */
 function growthUntilEviction({ headroom, thresholdBytes = 0 }: RankedNode): number {
   const bytes = nearestThreshold(headroom)?.bytes ?? 0;
   return bytes + Math.min(bytes, thresholdBytes);

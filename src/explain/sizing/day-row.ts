@@ -10,7 +10,7 @@ import type { ExceptedFacts } from './gate.ts';
 /** Days are in UTC, and counted from 1970. */
 export const dayOf = (hour: number): number => Math.floor((hour - 1) / 24);
 
-/** The peaks of ordinary days differ by less than a tenth. */
+/** A peak that is at most a tenth above the usual one counts as ordinary. */
 export const isAboveUsual = (bytes: number, usualBytes: number): boolean => bytes > 1.1 * usualBytes;
 
 /**

@@ -133,7 +133,7 @@ export function earlierPeaksOf(
     ...killsIn(search).map(({ hour }) => dayOf(hour)),
   ];
   const highDays = withRise(days, { hours, firstHour: period.first }, highest(window.hours));
-  // The window may begin on the last high day. While it has a part of the peak, it doesn't show what the other days need.
+  // The window may begin on the last high day. While it includes a part of the peak, the answer's amount would be too high.
   const windowFirst = period.last - window.hours.length + 1;
   const otherHours = window.hours.filter((_, i) => !highDays.includes(dayOf(windowFirst + i)));
   if (isAboveUsual(highest(window.hours), highest(otherHours))) return peaks;

@@ -167,7 +167,7 @@ export interface LookBack extends Pick<EarlierPeak, 'killBytes'> {
   readonly isOfKill?: true | undefined;
   /** The hours in a row that came near the peak. Undefined if only the names of pods were read. */
   readonly peakHours?: number | undefined;
-  /** The days in UTC, counted from 1970, on which the usage stood out from that of the window. */
+  /** The days in UTC, counted from 1970, on which usage stood out from that of the window, or rose to such a peak. */
   readonly highDays?: readonly number[] | undefined;
   /** Set if the revisions that had those days were replaced on the last of them. */
   readonly endedWith?: 'rollout' | 'rollback' | undefined;
